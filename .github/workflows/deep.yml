@@ -17,11 +17,8 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          # The comparison with the newest release needs its commit.
-          fetch-depth: 0
       - uses: ./.github/actions/rust
       - run: sudo apt-get update && sudo apt-get install -y build-essential default-jdk-headless golang-go parallel perl python3 strace
-      - run: cargo install --locked cargo-semver-checks@0.52.0
       - name: cargo deep, with no test ignored for lack of a program
         shell: bash
         run: |

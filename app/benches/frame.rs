@@ -14,11 +14,12 @@ use potholes::canvas::{self, Canvas};
 use potholes::plot::time_series::{self, TimeSeriesPanel};
 use potholes::shell::App;
 use potholes::state::State;
-use potholes::state::lesson::ActiveLesson;
-use potholes::state::saved_state::SavedState;
-use potholes::strip::{self, LabViewPanel};
+use potholes::state::learning::lesson::ActiveLesson;
+use potholes::state::storage::saved_state::SavedState;
 use potholes::theme;
 use potholes::timeline::{self, Timeline, axis::AxisSpacing};
+use potholes::whiteboard::views as strip;
+use potholes::whiteboard::views::LabViewPanel;
 use run::{Playback, Run};
 use sim::{RunPosition, Time};
 

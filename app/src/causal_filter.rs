@@ -124,5 +124,3 @@ impl CausalFilter<'_> {
         }
     }
 }
-
-crate::deprecated::aliases!(causal_filter);

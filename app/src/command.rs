@@ -91,7 +91,7 @@ macro_rules! commands {
                             id: $id,
                             label: $label,
                             tooltip: $tooltip,
-                            topic: Topic::$topic,
+                            topic: CommandCategory::$topic,
                             keys: &[$($key),*],
                             icon: $icon,
                         };
@@ -322,8 +322,6 @@ fn modifier_count(key: &KeyboardShortcut) -> u32 {
     let modifiers = key.modifiers;
     [modifiers.shift, modifiers.alt, modifiers.command || modifiers.ctrl].into_iter().map(u32::from).sum()
 }
-
-crate::deprecated::aliases!(command);
 
 #[cfg(test)]
 mod tests {

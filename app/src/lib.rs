@@ -57,14 +57,7 @@
 //! | [`raster`], [`screenshot`] | Rendering the window without a display |
 //! | [`causal_filter`] | The filter that highlights an event's causes, or what one node can know |
 //! | `cli` | The command line (desktop only) |
-//!
-//! Any other module is the released path of something that has moved.
 
-// A comment on a self-explanatory item would only repeat its name.
-#![allow(missing_docs)]
-
-#[rustfmt::skip]
-mod deprecated;
 pub mod action;
 pub mod background;
 mod board;
@@ -78,7 +71,6 @@ pub mod downloads;
 pub mod files;
 pub mod icons;
 #[cfg(not(target_arch = "wasm32"))]
-#[doc(hidden)]
 pub mod lesson_pages;
 pub mod number_format;
 pub mod panels;
@@ -98,32 +90,3 @@ pub mod within;
 pub use cli::entry::{main_with_labs, main_with_labs_and_lessons};
 pub use shell::App;
 pub use state::crash_recovery_link;
-
-// The released paths of modules that have moved. Most modules use `deprecated`, so it must not import any of them.
-pub mod below_canvas {
-    pub use super::shell::cluster_views::*;
-}
-pub mod chart_painter {
-    pub use super::plot::chart_painter::*;
-}
-pub mod dropped_files {
-    pub use super::files::dropped::*;
-}
-pub mod export {
-    pub use super::files::export::*;
-}
-#[cfg(not(target_arch = "wasm32"))]
-pub mod lesson_files {
-    pub use super::files::local_lessons::*;
-}
-pub mod persistence {
-    pub use super::files::persistence::*;
-}
-pub mod server_requests {
-    pub use super::files::hosted::*;
-}
-pub mod strip {
-    pub use super::whiteboard::views::*;
-}
-
-crate::deprecated::aliases!(crate);

@@ -42,8 +42,6 @@ pub(crate) fn spell_out_rate_unit(unit: &str) -> &str {
     if unit == "1/s" { "per second" } else { unit }
 }
 
-crate::deprecated::aliases!(number_format);
-
 #[cfg(test)]
 mod tests {
     use super::*;

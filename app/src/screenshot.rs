@@ -17,5 +17,3 @@ pub const WELCOME_SCREENSHOT_SIMULATED_TIME: Time = Time::millis(520);
 pub fn render_window(state: State, shot: ScreenshotOptions) -> ColorImage {
     App::render_screenshot(state, shot)
 }
-
-crate::deprecated::aliases!(screenshot);

@@ -475,7 +475,6 @@ impl App {
     }
 
     /// Keeps a test that presses every button from filling the folder for downloads.
-    #[doc(hidden)]
     pub fn discard_saved_files(&mut self) {
         self.discards_saved_files = true;
     }
@@ -816,8 +815,6 @@ fn with_clipped_ui<R>(ui: &mut Ui, rect: Rect, id_salt: &str, add_contents: impl
     child.set_clip_rect(rect.intersect(ui.clip_rect()));
     add_contents(&mut child)
 }
-
-crate::deprecated::aliases!(shell);
 
 #[cfg(test)]
 mod tests {

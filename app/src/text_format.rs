@@ -62,8 +62,6 @@ pub(crate) fn split_at_addresses(mut text: &str) -> Vec<&str> {
     pieces
 }
 
-crate::deprecated::aliases!(text_format);
-
 /// Keeps each time on the same line as its unit, and each formula such as “R + W > N” on one line.
 pub(crate) fn bind_units(text: &str) -> String {
     const OPERATORS: [&str; 6] = ["+", "−", "×", ">", "≥", "≤"];

@@ -6,7 +6,7 @@ use egui_kittest::kittest::Queryable;
 use potholes::App;
 use potholes::action::{AppPage, UiAction};
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 use run::{Playback, Run};
 use sim::{RunPosition, Time};
 

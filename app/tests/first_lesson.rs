@@ -9,8 +9,8 @@ use lessons::StepPhase;
 use potholes::App;
 use potholes::action::{LessonAction, UiAction};
 use potholes::state::State;
-use potholes::state::lesson::{ActiveLesson, LessonPrimaryButton, WELCOME_LESSON_ID};
-use potholes::state::saved_state::SavedState;
+use potholes::state::learning::lesson::{ActiveLesson, LessonPrimaryButton, WELCOME_LESSON_ID};
+use potholes::state::storage::saved_state::SavedState;
 use potholes::theme::Verdict;
 
 const DESK: Vec2 = vec2(1280.0, 800.0);
@@ -110,7 +110,6 @@ fn waits_are_short_and_explained() {
                 "step {step} does not say for what"
             );
             assert_eq!(main(&window), None, "step {step}: nothing is to be pressed while it waits");
-            assert!(course(&window).hints_due_after_idle_time().is_empty());
             assert!(
                 window.query_by_label_contains("Press").is_none(),
                 "step {step} asks for what was pressed"

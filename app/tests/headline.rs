@@ -1,6 +1,6 @@
 //! The headline reports the most serious problem at the current time.
 
-use potholes::state::headline::VerdictHeadline;
+use potholes::state::failures::headline::VerdictHeadline;
 use potholes::theme::Verdict;
 use run::{Playback, PlaybackProgress, Run};
 use sim::command::parse_timed_command;

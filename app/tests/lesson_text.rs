@@ -9,8 +9,8 @@ use potholes::App;
 use potholes::action::{LessonAction, Selection, UiAction};
 use potholes::command::Command;
 use potholes::state::State;
-use potholes::state::lesson::{ActiveLesson, WELCOME_LESSON_ID};
-use potholes::state::saved_state::SavedState;
+use potholes::state::learning::lesson::{ActiveLesson, WELCOME_LESSON_ID};
+use potholes::state::storage::saved_state::SavedState;
 
 const LESSON: &str = "---
 title: T

@@ -2,7 +2,7 @@
 
 use potholes::cli::{EXIT_INVALID_REQUEST, EXIT_OK};
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 use run::pasted_link::{self, ExtractLinkError};
 use run::{Playback, Run};
 use serde_json::Value;

@@ -5,9 +5,9 @@
 
 use crate::random as fuzz;
 
-use potholes::persistence::{Place, StatePersister};
+use potholes::files::persistence::{Place, StatePersister};
 use potholes::state::State;
-use potholes::state::saved_state::{
+use potholes::state::storage::saved_state::{
     STATE_BACKUP_STORAGE_KEY, STATE_STORAGE_KEY, SavedState, UserCausedViolation,
 };
 use proptest::prelude::*;

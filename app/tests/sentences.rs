@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use potholes::state::State;
-use potholes::state::gallery::{self, GalleryEntry};
-use potholes::state::headline::VerdictHeadline;
+use potholes::state::failures::headline::VerdictHeadline;
+use potholes::state::pages::gallery::{self, GalleryEntry};
 use run::explanation::ExplanationStep;
 use sim::RunPosition;
 

@@ -12,7 +12,7 @@ use potholes::App;
 use potholes::action::{AppPage, LessonAction, Selection, SidePanelTab, UiAction};
 use potholes::canvas::overlap::{self, PaintedElement, PaintedElementKind};
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 use run::{Playback, Run};
 use sim::{ActorId, RunPosition, Time};
 use testkit::{every_nth_unless_deep, pick_by_test_depth};

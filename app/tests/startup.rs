@@ -3,7 +3,7 @@
 use eframe::egui::{Context, Pos2, RawInput, Rect, vec2};
 use potholes::App;
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 
 /// About twice what the first screen needs.
 const MAX_ALLOCATIONS: u64 = 30_000;

@@ -1,8 +1,8 @@
 //! The window and the command line tell the same story.
 
 use potholes::state::State;
-use potholes::state::gallery::all_gallery_failures;
-use potholes::state::headline::VerdictHeadline;
+use potholes::state::failures::headline::VerdictHeadline;
+use potholes::state::pages::gallery::all_gallery_failures;
 use potholes::theme::Verdict;
 use run::Playback;
 use run::diagram::MessageDiagram;

@@ -33,8 +33,8 @@ use potholes::action::{
 };
 use potholes::command::Command;
 use potholes::state::State;
-use potholes::state::lesson::ActiveLesson;
-use potholes::state::saved_state::{STATE_STORAGE_KEY, SavedState};
+use potholes::state::learning::lesson::ActiveLesson;
+use potholes::state::storage::saved_state::{STATE_STORAGE_KEY, SavedState};
 use run::{Playback, Run};
 use sim::view::ActorStatus;
 use sim::{ActorId, RunPosition, Time};

@@ -10,7 +10,6 @@ mod spelling;
 mod task;
 mod violations;
 
-#[doc(hidden)]
 pub use spelling::{assignment_misspellings, lesson_misspellings};
 
 use crate::condition::validation::ConditionValidator;
@@ -496,8 +495,6 @@ fn check_embedded_values_match_run(
         }
     }
 }
-
-crate::deprecated::aliases!(check);
 
 #[cfg(test)]
 mod tests {

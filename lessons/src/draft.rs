@@ -183,8 +183,6 @@ fn draft_closing_question_step(playback: &mut Playback) -> String {
     )
 }
 
-crate::deprecated::aliases!(draft);
-
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;

@@ -11,7 +11,6 @@ use crate::history_editor::Task;
 use crate::notes::Note;
 use crate::scene::WrittenMark;
 
-#[doc(hidden)]
 impl LessonStep {
     /// The step's `exercise:` line.
     pub fn exercise(&self) -> Option<Spec> {
@@ -165,7 +164,6 @@ impl LessonStep {
     }
 }
 
-#[doc(hidden)]
 impl Lesson {
     /// All notes and proofs, each with the index of the step that it follows.
     pub fn notes(&self) -> impl Iterator<Item = (usize, Note)> {

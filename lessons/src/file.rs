@@ -283,8 +283,6 @@ pub struct LessonFileError {
     pub reason: String,
 }
 
-crate::deprecated::aliases!(file);
-
 #[cfg(test)]
 mod tests {
     use super::*;

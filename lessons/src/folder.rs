@@ -53,7 +53,6 @@ impl CourseFileKind {
     ///
     /// # Errors
     /// Fails if an assignment cannot be parsed, because nothing then shows which parts are secret.
-    #[doc(hidden)]
     pub fn students_text(self, name: &str, text: &str) -> Result<String, LessonFileError> {
         match self {
             Self::Assignment => Ok(crate::Assignment::parse(name, text)?.text),
@@ -282,8 +281,6 @@ fn linked_file_name(item: &str) -> String {
     let linked = item.rsplit_once("](").and_then(|(_, rest)| rest.split_once(')')).map(|(name, _)| name);
     linked.unwrap_or(item).trim().trim_matches('`').trim_start_matches("./").replace("%20", " ")
 }
-
-crate::deprecated::aliases!(folder);
 
 #[cfg(test)]
 mod tests {

@@ -60,8 +60,6 @@ fn is_same_run_until(playback: &Playback, earlier: &Run, until: Time) -> bool {
     (run.seed, &run.parameters) == (earlier.seed, &earlier.parameters) && before(run) == before(earlier)
 }
 
-crate::deprecated::aliases!(lecture);
-
 #[cfg(test)]
 mod tests {
     use super::*;

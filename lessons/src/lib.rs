@@ -12,17 +12,13 @@
 //!
 #![doc = include_str!("example.md")]
 
-#[rustfmt::skip]
-mod deprecated;
 pub mod assignment;
 mod bundled;
 pub mod check;
 mod command;
 pub mod condition;
 pub mod draft;
-#[doc(hidden)]
 pub mod editions;
-#[doc(hidden)]
 pub mod exercise;
 mod extras;
 pub mod file;
@@ -30,28 +26,22 @@ pub mod folder;
 pub mod guessability;
 mod handle;
 mod header;
-#[doc(hidden)]
 pub mod history_editor;
 pub mod lecture;
 pub mod link_encoding;
 mod markdown;
 mod multi_lab;
-#[doc(hidden)]
 pub mod notes;
 mod orders;
-#[doc(hidden)]
 pub mod project;
 mod proof;
 pub mod prose;
-#[doc(hidden)]
 pub mod recordings;
-#[doc(hidden)]
 pub mod scene;
 pub mod session;
 pub mod staged_challenges;
 pub mod step_references;
 mod suggestions;
-#[doc(hidden)]
 pub mod task;
 pub mod text_decoding;
 pub mod warnings;
@@ -294,8 +284,6 @@ pub fn find(id: &str) -> Option<&'static Lesson> {
 fn embedded_or_downloaded(name: &str, embedded: &'static str) -> Option<&'static str> {
     if embedded.is_empty() { LESSON_TEXT_LOOKUP.get()?(name) } else { Some(embedded) }
 }
-
-crate::deprecated::aliases!(crate);
 
 #[cfg(test)]
 mod tests {

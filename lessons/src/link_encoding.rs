@@ -23,12 +23,9 @@ pub fn decode_text_from_url(encoded: &str) -> Result<String, String> {
 }
 
 /// Decodes percent-encoded text. A `%` that is not followed by two hex digits is kept as it is.
-#[doc(hidden)]
 pub fn percent_decode(text: &str) -> String {
     percent_encoding::percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
-
-crate::deprecated::aliases!(link_encoding);
 
 #[cfg(test)]
 mod tests {

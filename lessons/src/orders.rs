@@ -69,7 +69,6 @@ fn open_failure(playback: &mut Playback) -> Result<(), String> {
 
 impl StepAction {
     /// Whether this is `check orders`, `guide orders` or `open failure`.
-    #[doc(hidden)]
     pub fn is_about_orders(&self) -> bool {
         matches!(self.command(), Some(StepCommand::Orders(_)))
     }

@@ -134,7 +134,6 @@ impl Stage {
     }
 
     /// Whether this stage and `other` share a main file, because the later one [continues](Self::continues) the earlier one.
-    #[doc(hidden)]
     pub fn shares_main_file_with(&self, other: &Self) -> bool {
         let later_numbers = self.number.min(other.number) + 1..=self.number.max(other.number);
         STAGES.iter().filter(|stage| later_numbers.contains(&stage.number)).all(|stage| stage.continues)

@@ -161,8 +161,6 @@ pub(crate) fn find_closing_parenthesis(text: &str) -> Option<usize> {
     None
 }
 
-crate::deprecated::aliases!(prose);
-
 #[cfg(test)]
 mod tests {
     use super::*;

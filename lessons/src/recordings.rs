@@ -13,7 +13,6 @@ macro_rules! recordings {
 const RECORDINGS: &[(&str, &str)] = recordings!("pysyncobj-restart" "raft-rs-split-vote" "raft-rs-flapping-link" "foca-partition" "yrs-out-of-order");
 
 /// The setting that plays a recording's fixed build.
-#[doc(hidden)]
 pub const FIXED_BUILD: &str = "build=fixed";
 
 /// Whether `run` has the setting [`FIXED_BUILD`].

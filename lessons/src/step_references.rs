@@ -32,7 +32,6 @@ pub fn resolve_step_index(lesson: &Lesson, id: Option<&str>, legacy_position: us
 }
 
 /// Returns `id` or, if there is none, the ID of the step that used to be at `legacy_position`.
-#[doc(hidden)]
 pub fn resolve_id<'a>(lesson: &Lesson, id: Option<&'a str>, legacy_position: usize) -> Option<&'a str> {
     let former = || {
         let line = LEGACY_STEP_ORDER_TEXT

@@ -36,7 +36,6 @@ pub fn decode_text_file(bytes: &[u8]) -> Result<String, String> {
 ///
 /// # Errors
 /// Fails if the file is not text.
-#[doc(hidden)]
 pub fn decode_program_file(bytes: &[u8]) -> Result<String, String> {
     const FROM_0X80: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}\u{90}‘’“”•–—˜™š›œ\u{9d}žŸ";
     decode_text_file(bytes).or_else(|error| {
@@ -60,8 +59,6 @@ fn decode_utf16_bytes(bytes: &[u8], to_code_unit: fn([u8; 2]) -> u16) -> Option<
     let text: Option<String> = char::decode_utf16(units).collect::<Result<_, _>>().ok();
     text.filter(|_| rest.is_empty())
 }
-
-crate::deprecated::aliases!(text_decoding);
 
 #[cfg(test)]
 mod tests {

@@ -116,7 +116,6 @@ pub fn assignment_warnings(assignment: &Assignment) -> Vec<String> {
 
 /// Returns a warning for each program that passes a programming assignment while dodging the task, and for each of its settings
 /// that has no effect. This grades several programs, so it can take seconds.
-#[doc(hidden)]
 pub fn trivial_program_warnings(assignment: &Assignment) -> Vec<String> {
     let may_change_program = |given: &&AssignmentStartingRun| given.change.iter().any(|it| it == "program");
     let Some(given) = assignment.given.as_ref().filter(may_change_program) else { return Vec::new() };

@@ -12,7 +12,6 @@
 //! | `layers` | dependencies follow the tables in ARCHITECTURE.md |
 //! | `features` | every selection of packages builds dependencies with the same features |
 //! | `platforms` | functions for macOS and Windows are named like their Linux counterparts |
-//! | `outside_lab` | a lab written against an earlier release still compiles and runs |
 //! | `labs` | every lab has complete metadata, a lesson and conformance tests |
 //! | `byzantine` | one Byzantine node breaks Raft, but not PBFT |
 //! | `shrinking` | the search finds planted bugs, and shrinks them to about the size of a handwritten example |
@@ -39,8 +38,6 @@ mod hashes;
 mod labs;
 #[cfg(test)]
 mod layers;
-#[cfg(test)]
-mod outside_lab;
 #[cfg(test)]
 mod platforms;
 #[cfg(test)]

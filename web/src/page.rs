@@ -231,7 +231,7 @@ pub fn persistent_storage_refused() {
 /// that is not available yet.
 #[wasm_bindgen]
 pub fn start_needs_reading(link: &str) -> bool {
-    potholes::fetched::must_await_lesson_download(link)
+    potholes::files::hosted::must_await_lesson_download(link)
 }
 
 /// Whether the page should now download the file of lessons and other texts. True until the first attempt has finished, and again

@@ -5,20 +5,13 @@
 //! This is a separate crate because the parser that clap generates is large and runs only once. The `dev` profile optimises
 //! the app, but need not optimise this. It is an implementation detail of `potholes`, with no stable API.
 
-#[doc(hidden)]
 pub mod adapt;
-#[doc(hidden)]
 pub mod class;
-#[doc(hidden)]
 pub mod every_order;
-#[doc(hidden)]
 pub mod handout;
-#[doc(hidden)]
 pub mod hint;
-#[doc(hidden)]
 pub mod inspect;
 mod node;
-#[doc(hidden)]
 pub mod project;
 mod version;
 
@@ -64,7 +57,6 @@ fn python_module_flag() -> clap::Arg {
 }
 
 /// The value of `--python-module`, if that flag was given.
-#[doc(hidden)]
 pub fn python_module_request(matches: &clap::ArgMatches) -> Option<Option<&PathBuf>> {
     matches.contains_id(PYTHON_MODULE_FLAG).then(|| matches.get_one(PYTHON_MODULE_FLAG))
 }
@@ -83,7 +75,6 @@ fn scene_only_flag() -> clap::Arg {
 }
 
 /// Whether the command line is a `picture` with `--scene`.
-#[doc(hidden)]
 pub fn wants_only_scene(matches: &clap::ArgMatches) -> bool {
     matches.subcommand_matches("picture").is_some_and(|picture| picture.get_flag(SCENE_ONLY_FLAG))
 }

@@ -34,7 +34,6 @@ pub fn escape_control_chars(text: &str) -> String {
 }
 
 /// Replaces line breaks and tabs with spaces, and other control characters with escapes such as `\u{1b}`.
-#[doc(hidden)]
 pub fn one_line(text: &str) -> String {
     escape_control_chars(&text.replace(['\n', '\r', '\t', '\u{2028}', '\u{2029}'], " "))
 }

@@ -115,7 +115,6 @@ fn decode(name: &str, contents: &[u8]) -> Option<GradingResult> {
 }
 
 /// Identifies this build, for others who store the results of tests. The error says why it cannot be identified.
-#[doc(hidden)]
 pub fn build_id() -> Result<String, String> {
     version().map(Key::to_hex)
 }

@@ -93,7 +93,6 @@ impl RunConfig {
     }
 
     /// Returns how long a client waits for a response: `limits.answer` if it is set, and otherwise the workload's default.
-    #[doc(hidden)]
     pub fn client_timeout(&self) -> Duration {
         let usual = match self.workload {
             Workload::LinKv => (self.latency.mean * 10).max(Duration::from_secs(1)),
@@ -259,8 +258,6 @@ impl FromStr for RequiredAvailability {
         })
     }
 }
-
-crate::deprecated::aliases!(config);
 
 #[cfg(test)]
 mod tests {

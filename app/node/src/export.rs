@@ -105,5 +105,3 @@ fn write_message(message: &NetworkMessage, body: Option<&String>, writer: &mut d
     }
     writeln!(writer, "}}")
 }
-
-crate::deprecated::aliases!(export);

@@ -14,7 +14,6 @@ use crate::rng::SplitMix64;
 
 /// A fault that the nemesis injected. Times are in seconds since the start of the run.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct InjectedFault {
     /// The kind of fault: `partition` or `kill`.
     pub kind: &'static str,

@@ -19,8 +19,6 @@
 //! | `message_log`, `stderr_log`, `history_recorder`, `findings` | the logs, the history as EDN, and misbehaviour of programs |
 //! | `verdict`, `models`, `statistics`, `report`, `results_edn`, `export` | checking, statistics and output formats |
 
-#[rustfmt::skip]
-mod deprecated;
 mod config;
 mod daemons;
 mod event_loop;
@@ -60,15 +58,12 @@ pub use history_recorder::RequestRecord;
 pub use message_log::{MessageCounts, NetworkStats};
 pub use models::guarantee_for_model;
 #[cfg(windows)]
-#[doc(hidden)]
 pub use process_tree::kill_on_close;
 pub use report::{ClusterRunReport, FinishedRun, OutcomeCounts, OverallVerdict};
 pub use results_edn::format_latencies;
 pub use statistics::{LatencyQuantiles, RequestStats, SetElementStats};
-#[doc(hidden)]
 pub use stderr_excerpts::StderrLine;
 pub use verdict::ModelVerdict;
-#[doc(hidden)]
 pub use {
     faults::{FaultSchedule, FaultTargets, ScheduledFault},
     message_log::MessageOutcome,
@@ -77,8 +72,6 @@ pub use {
 
 /// Why a run could not start.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
-#[expect(missing_docs, reason = "the sentence of each says what its fields are")]
 pub enum StartError {
     /// The nodes' executable was not found. Holds the path or name that was given for it.
     #[error("cannot find the program {}. Use --bin to name the executable that each node runs", .0.display())]
@@ -134,5 +127,3 @@ pub fn run_cluster(
     let results = hub.run(interrupted, on_progress);
     Ok(FinishedRun::new(config, results, interrupted, on_progress))
 }
-
-crate::deprecated::aliases!(crate);

@@ -44,7 +44,6 @@ impl Drop for ProcessTree {
 /// Puts `child` and its future descendants in a job that ends when the returned handle is closed. Returns `None` if Windows
 /// refuses, as it does for a child that has already exited.
 #[cfg(windows)]
-#[doc(hidden)]
 pub fn kill_on_close(child: &Child) -> Option<win32job::Job> {
     use std::os::windows::io::AsRawHandle;
     let job =

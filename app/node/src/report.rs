@@ -291,5 +291,3 @@ fn availability_findings(
     };
     sentences.into_iter().map(finding).collect()
 }
-
-crate::deprecated::aliases!(report);

@@ -126,5 +126,3 @@ pub fn format_latencies(quantiles: &LatencyQuantiles) -> String {
     let LatencyQuantiles { min, p50, p95, p99, max } = quantiles;
     format!("{{0 {min:.0}, 0.5 {p50:.0}, 0.95 {p95:.0}, 0.99 {p99:.0}, 1 {max:.0}}}")
 }
-
-crate::deprecated::aliases!(results_edn);

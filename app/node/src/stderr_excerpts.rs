@@ -23,7 +23,6 @@ pub struct StderrLine<'a> {
 
 impl FinishedRun {
     /// Returns what the nodes logged around the failure, starting with the nodes that the report names.
-    #[doc(hidden)]
     pub fn stderr_excerpts(&self) -> Vec<StderrLine<'_>> {
         let report = &self.report;
         if report.overall_verdict() == OverallVerdict::GuaranteesHeld {

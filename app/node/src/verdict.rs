@@ -103,7 +103,6 @@ pub(crate) fn run_checker_until_time_limit(checker: &mut HistoryCheck, interrupt
 
 /// The verdict on one consistency model.
 #[derive(Clone, Debug, PartialEq, serde::Serialize)]
-#[non_exhaustive]
 pub struct ModelVerdict {
     /// The model that was checked.
     pub model: Model,

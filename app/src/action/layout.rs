@@ -125,8 +125,6 @@ impl<'a> ExtraPictureId<'a> {
     }
 }
 
-crate::deprecated::aliases!(action::layout);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -124,5 +124,3 @@ pub(crate) const BREAK_IT: [UiAction; 2] = [
     UiAction::Window(command::Command::SearchForViolation),
     UiAction::Search(ViolationSearchAction::StartSearch),
 ];
-
-crate::deprecated::aliases!(action);

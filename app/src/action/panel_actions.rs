@@ -281,5 +281,3 @@ pub enum AppStateBackupAction {
     SaveToFile,
     Delete,
 }
-
-crate::deprecated::aliases!(action::panel_actions);

@@ -55,5 +55,3 @@ impl Selection {
         }
     }
 }
-
-crate::deprecated::aliases!(action::selection);

@@ -118,8 +118,6 @@ mod workers {
     }
 }
 
-crate::deprecated::aliases!(background::figures);
-
 #[cfg(test)]
 mod tests {
     use super::*;

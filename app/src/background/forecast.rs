@@ -103,5 +103,3 @@ mod workers {
         }
     }
 }
-
-crate::deprecated::aliases!(background::forecast);

@@ -19,7 +19,4 @@ pub use search::{BackgroundFailureSearch, FailureSearchStatus, SearchAttemptCoun
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use tasks::spawn_tasks;
 #[cfg(target_arch = "wasm32")]
-#[doc(hidden)]
 pub use workers::offer_search_workers;
-
-crate::deprecated::aliases!(background);

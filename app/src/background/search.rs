@@ -34,7 +34,6 @@ impl FailureSearchStatus {
 /// How many runs a search for a failing run has tried, counted for two of its strategies. One generates runs with different sets
 /// of faults, and the other tries each possible fault on its own.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct SearchAttemptCounts {
     /// How many of the runs tried so far were generated from the starting run by varying its seed and faults. It excludes the
     /// runs of the search's other strategies, such as trying one fault at a time. See [`FailureSearch::generated_run_count`].
@@ -359,5 +358,3 @@ mod inner {
         }
     }
 }
-
-crate::deprecated::aliases!(background::search);

@@ -736,8 +736,6 @@ impl fmt::Display for ActorLayout {
     }
 }
 
-crate::deprecated::aliases!(canvas::actor_layout);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -82,8 +82,6 @@ impl Camera {
     }
 }
 
-crate::deprecated::aliases!(canvas::camera);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -68,5 +68,3 @@ pub fn fault_badges(
         (icon, at + orbit * vec2(angle.cos(), angle.sin()), half)
     })
 }
-
-crate::deprecated::aliases!(canvas::decorations);

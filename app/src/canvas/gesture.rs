@@ -170,8 +170,6 @@ pub fn nearest_actor_in_direction(layout: &ActorLayout, from: ActorId, direction
     costs.min_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, actor)| actor)
 }
 
-crate::deprecated::aliases!(canvas::gesture);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -165,8 +165,6 @@ impl LabelCache {
     }
 }
 
-crate::deprecated::aliases!(canvas::labels);
-
 #[cfg(test)]
 mod tests {
     use super::*;

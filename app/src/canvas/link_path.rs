@@ -129,8 +129,6 @@ impl LinkPath {
     }
 }
 
-crate::deprecated::aliases!(canvas::link_path);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -248,8 +248,6 @@ fn show_menu_row(
     });
 }
 
-crate::deprecated::aliases!(canvas::menu);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -311,5 +311,3 @@ impl CanvasPainter<'_> {
         }
     }
 }
-
-crate::deprecated::aliases!(canvas::messages);

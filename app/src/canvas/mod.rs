@@ -570,5 +570,3 @@ impl Canvas {
         geometry.links.iter().filter(crosses).map(|link| link.pair).collect()
     }
 }
-
-crate::deprecated::aliases!(canvas);

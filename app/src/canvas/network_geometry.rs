@@ -681,5 +681,3 @@ impl fmt::Display for NetworkGeometryDump<'_> {
         Ok(())
     }
 }
-
-crate::deprecated::aliases!(canvas::network_geometry);

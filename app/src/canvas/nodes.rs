@@ -467,5 +467,3 @@ pub(super) fn actor_tooltip_in_lab_terms(actor: &ActorView, names: DisplayNames)
     }
     text
 }
-
-crate::deprecated::aliases!(canvas::nodes);

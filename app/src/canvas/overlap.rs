@@ -160,8 +160,6 @@ fn is_overlap_allowed(a: &PaintedElement, b: &PaintedElement) -> bool {
     }
 }
 
-crate::deprecated::aliases!(canvas::overlap);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -387,8 +387,6 @@ fn smooth_polyline(line: &[Pos2]) -> Vec<Pos2> {
     line
 }
 
-crate::deprecated::aliases!(canvas::partition);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -171,8 +171,6 @@ pub fn round_to_pixels(rect: Rect, pixels_per_point: f32) -> Rect {
     Rect::from_min_max(pos2(whole(rect.min.x), whole(rect.min.y)), pos2(whole(rect.max.x), whole(rect.max.y)))
 }
 
-crate::deprecated::aliases!(canvas::primitives);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -129,8 +129,6 @@ pub fn paint_region_backgrounds(painter: &mut CanvasPainter<'_>, regions: &[Acto
     }
 }
 
-crate::deprecated::aliases!(canvas::sites);
-
 #[cfg(test)]
 mod tests {
     use super::*;

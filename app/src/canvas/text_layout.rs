@@ -832,5 +832,3 @@ fn message_pill_centre(
 pub(super) fn unstarted_node_label(now: sim::Time) -> &'static str {
     if now == sim::Time::ZERO { "not started" } else { "spare" }
 }
-
-crate::deprecated::aliases!(canvas::text_layout);

@@ -263,8 +263,6 @@ fn interrupt_flag() -> Arc<AtomicBool> {
     Arc::clone(INTERRUPT_FLAG.get_or_init(listen))
 }
 
-crate::deprecated::aliases!(cli);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -94,5 +94,3 @@ pub fn take_dropped_files(context: &Context) -> Vec<DroppedFileContents> {
     }
     FINISHED_READS.with_borrow_mut(std::mem::take)
 }
-
-crate::deprecated::aliases!(dropped_files);

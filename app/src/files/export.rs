@@ -203,5 +203,3 @@ fn render_timeline_png(
     );
     Ok(raster::encode_png(&image))
 }
-
-crate::deprecated::aliases!(export);

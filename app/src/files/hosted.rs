@@ -130,5 +130,3 @@ mod inner {
         Ok((response.ok(), js_sys::Uint8Array::new(&buffer).to_vec()))
     }
 }
-
-crate::deprecated::aliases!(server_requests);

@@ -140,8 +140,6 @@ fn file_mtimes_and_sizes(path: &Path, included: &[PathBuf]) -> Vec<(PathBuf, Opt
     files.filter_map(one).collect()
 }
 
-crate::deprecated::aliases!(lesson_files);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -14,11 +14,11 @@
 
 pub(crate) mod dropped;
 pub(crate) mod eviction;
-pub(crate) mod export;
-pub(crate) mod hosted;
+pub mod export;
+pub mod hosted;
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) mod local_lessons;
-pub(crate) mod persistence;
+pub mod persistence;
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) mod program_folder;
 mod saving;
@@ -26,5 +26,3 @@ pub(crate) mod teachers_key;
 pub(crate) mod web_app;
 
 pub use saving::{PlatformCapabilities, download_folder, platform_capabilities, save_user_file};
-
-crate::deprecated::aliases!(files);

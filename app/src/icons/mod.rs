@@ -155,7 +155,6 @@ pub(crate) fn item_icon_shapes(icon: ItemIcon, square: Rect, colour: Color32) ->
         ItemIcon::Yes => draw(Icon::Check),
         ItemIcon::No => draw(Icon::Close),
         ItemIcon::Actor(symbol) => symbols::draw_symbol(symbol, &pen),
-        _ => {}
     }
     shapes.into_inner()
 }
@@ -462,5 +461,3 @@ fn draw_common_ui_icon(icon: Icon, pen: &IconPen<'_>) {
         }
     }
 }
-
-crate::deprecated::aliases!(icons);

@@ -578,5 +578,3 @@ fn editor_hint_text(state: &State, shows_running_program: bool) -> String {
     }
     text
 }
-
-crate::deprecated::aliases!(panels::code);

@@ -243,5 +243,3 @@ impl CommandPalette {
         }
     }
 }
-
-crate::deprecated::aliases!(panels::command_palette);

@@ -152,5 +152,3 @@ impl ExportDialog {
         })
     }
 }
-
-crate::deprecated::aliases!(panels::export);

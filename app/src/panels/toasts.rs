@@ -85,5 +85,3 @@ fn announce(ui: &Ui, text: &str) {
         node.set_live(Live::Polite);
     });
 }
-
-crate::deprecated::aliases!(panels::toasts);

@@ -602,5 +602,3 @@ fn show_icon_buttons(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut V
         actions.push(UiAction::Window(Key::OpenCommandPalette));
     }
 }
-
-crate::deprecated::aliases!(panels::top_bar);

@@ -746,8 +746,6 @@ impl fmt::Display for ChartLayout {
     }
 }
 
-crate::deprecated::aliases!(plot::chart);
-
 #[cfg(test)]
 mod tests {
     use super::*;

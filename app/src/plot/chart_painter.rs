@@ -191,5 +191,3 @@ pub fn series_marker_vertices(shape_index: usize, centre: Pos2, half_size: f32) 
         }
     }
 }
-
-crate::deprecated::aliases!(chart_painter);

@@ -99,8 +99,6 @@ pub fn push_legend_sample(shapes: &mut Vec<Shape>, left: Pos2, style: LineStyle)
 /// The length of a legend's line sample, in points.
 pub const LEGEND_SAMPLE_LENGTH: f32 = 20.0;
 
-crate::deprecated::aliases!(plot::line_style);
-
 #[cfg(test)]
 mod tests {
     use super::*;

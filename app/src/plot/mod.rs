@@ -19,5 +19,3 @@ pub mod scale;
 pub mod svg;
 pub mod time_series;
 pub(crate) mod titles;
-
-crate::deprecated::aliases!(plot);

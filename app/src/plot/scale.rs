@@ -147,8 +147,6 @@ fn ceil_to_nice_number(value: f64) -> f64 {
     round_up_to_nice_step(value)
 }
 
-crate::deprecated::aliases!(plot::scale);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -233,8 +233,6 @@ fn legend_markup_and_height(
     (markup, lines * LEGEND_LINE_HEIGHT + 8.0)
 }
 
-crate::deprecated::aliases!(plot::svg);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -686,5 +686,3 @@ fn show_header_links(ui: &mut Ui, header: Rect, inputs: &TimeSeriesInputs<'_>, a
 
 #[cfg(test)]
 mod tests;
-
-crate::deprecated::aliases!(plot::time_series);

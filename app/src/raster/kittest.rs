@@ -36,5 +36,3 @@ impl egui_kittest::TestRenderer for SoftwareRenderer {
         Ok(to_rgba_image(&self.draw_frame(&primitives, size, pixels_per_point, background)))
     }
 }
-
-crate::deprecated::aliases!(raster::kittest);

@@ -182,5 +182,3 @@ pub fn encode_png(image: &ColorImage) -> Vec<u8> {
         Err(_) => Vec::new(),
     }
 }
-
-crate::deprecated::aliases!(raster);

@@ -102,18 +102,6 @@ pub fn timeline_height_for(playback: &Playback) -> f32 {
     70.0 + 26.0 * nodes as f32 + 34.0 * clients as f32
 }
 
-/// Shows the active view below the menu of views: a lab-specific view (such as Raft's logs), the overview, the rules or the charts.
-/// The flag is ignored, and remains because it is public API.
-pub fn lab_view_ui(
-    ui: &mut Ui,
-    widgets: &mut WidgetsBelowCanvas,
-    state: &State,
-    _is_timeline_visible: bool,
-    actions: &mut Vec<UiAction>,
-) {
-    view_ui(ui, widgets, state, &state.view_tab_ids(), actions);
-}
-
 /// Shows the active view. `tabs` holds the IDs for the menu above it, and is empty on a phone, where the sheet has that menu.
 pub(crate) fn view_ui(
     ui: &mut Ui,
@@ -286,5 +274,3 @@ fn timeline_inputs_for<'a>(
         )
     }
 }
-
-crate::deprecated::aliases!(below_canvas);

@@ -98,5 +98,3 @@ impl App {
         self.panel_states = PanelStates { hides_spoilers: !show_captions, ..PanelStates::default() };
     }
 }
-
-crate::deprecated::aliases!(shell::screenshot);

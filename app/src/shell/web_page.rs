@@ -5,7 +5,6 @@ use crate::files::{eviction, persistence};
 
 impl App {
     /// Saves the state without waiting for the next autosave.
-    #[doc(hidden)]
     pub fn save_now(&mut self) {
         if let Some(persister) = &mut self.persister {
             persister.save(&mut self.state);
@@ -13,13 +12,11 @@ impl App {
     }
 
     /// Whether the page should now ask the browser for persistent storage.
-    #[doc(hidden)]
     pub fn wants_persistent_storage(&self) -> bool {
         eviction::wants_persistent_storage(&self.state)
     }
 
     /// Offers a backup file, unless an earlier visit has done so.
-    #[doc(hidden)]
     pub fn on_persistent_storage_refused(&mut self) {
         eviction::offer_backup_once(&mut self.state, &mut persistence::Here::default());
     }

@@ -141,5 +141,3 @@ impl State {
         format!("{}{link}", self.page_address)
     }
 }
-
-crate::deprecated::aliases!(state::apply);

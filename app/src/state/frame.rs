@@ -155,5 +155,3 @@ impl State {
         self.playback.is_at_end()
     }
 }
-
-crate::deprecated::aliases!(state::frame);

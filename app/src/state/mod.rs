@@ -32,23 +32,23 @@
 
 mod apply;
 pub(crate) mod debugger;
-pub(crate) mod failures;
+pub mod failures;
 mod frame;
 pub(crate) mod history_editor;
-pub(crate) mod learning;
-pub(crate) mod links;
+pub mod learning;
+pub mod links;
 pub(crate) mod moves;
 mod opening;
 mod orders;
-pub(crate) mod pages;
+pub mod pages;
 pub mod palette_search;
-pub(crate) mod problems;
+pub mod problems;
 pub(crate) mod programs;
 pub(crate) mod scene;
-pub(crate) mod storage;
+pub mod storage;
 pub mod toast;
 mod ui_commands;
-pub(crate) mod workbench;
+pub mod workbench;
 
 use run::Playback;
 use sim::{Command, EventId, Lab};
@@ -171,7 +171,7 @@ pub struct State {
     orders: orders::OrdersState,
     gesture: Option<workbench::dragging::Gesture>,
     /// A history of client operations imported from a file, if one is open. It is shown instead of the run.
-    pub history: Option<history::ImportedHistorySession>,
+    pub history: Option<pages::history::ImportedHistorySession>,
     /// A backup of the state saved by an earlier visit, kept if that state could not be loaded. It is the JSON of a
     /// [`SavedState`], possibly damaged.
     pub aside: Option<String>,
@@ -288,14 +288,3 @@ impl State {
         self.saved.layout.first
     }
 }
-
-// The released paths of modules that have moved.
-pub use failures::{alternative_runs, comparison, headline, run_summary, search};
-pub use learning::{lecture, lesson, shopping_lists, user_lessons};
-pub use links::link_params;
-pub use pages::{consistency_models, figures, gallery, history, history_check, home, pothole_demos};
-pub use problems::assignment;
-pub use storage::{backup, deferred, run_navigation, saved_state};
-pub use workbench::{condition, faults, playback_speed, view_tabs};
-
-crate::deprecated::aliases!(state);

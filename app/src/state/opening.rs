@@ -216,5 +216,3 @@ impl State {
         self.alternative_runs = AlternativeRunsState::default();
     }
 }
-
-crate::deprecated::aliases!(state::opening);

@@ -178,5 +178,3 @@ pub fn matching_labs(query: &str) -> Vec<&'static dyn Lab> {
 
 #[cfg(test)]
 mod tests;
-
-crate::deprecated::aliases!(state::palette_search);

@@ -44,7 +44,6 @@ pub(super) fn tells_story(tab: SidePanelTab) -> bool {
 
 impl State {
     /// The scene of the open lesson step or story as of the latest frame, even while the workbench covers it.
-    #[doc(hidden)]
     pub fn scene(&self) -> Option<&Scene> {
         self.scene.current.as_ref()
     }

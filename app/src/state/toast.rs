@@ -81,8 +81,6 @@ impl ToastQueue {
     }
 }
 
-crate::deprecated::aliases!(state::toast);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -232,5 +232,3 @@ impl State {
         }
     }
 }
-
-crate::deprecated::aliases!(state::ui_commands);

@@ -250,8 +250,6 @@ pub fn square_control_size(ui: &Ui) -> Vec2 {
     Vec2::splat(control_height(ui))
 }
 
-crate::deprecated::aliases!(theme);
-
 #[cfg(test)]
 mod tests {
     use super::*;

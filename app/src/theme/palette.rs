@@ -280,8 +280,6 @@ pub const fn blend_colours(from: Color32, to: Color32, weight_of_256: u16) -> Co
     )
 }
 
-crate::deprecated::aliases!(theme::palette);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -49,5 +49,3 @@ pub const TEXT_COLUMN_WIDTH: f32 = 288.0;
 pub const INSPECTOR_WIDTH: f32 = 288.0;
 /// The smallest width, in points, that the program editor is given by default. The user can still drag the editor narrower.
 pub const MIN_EDITOR_WIDTH: f32 = 460.0;
-
-crate::deprecated::aliases!(theme::spacing);

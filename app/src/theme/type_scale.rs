@@ -217,8 +217,6 @@ pub(super) fn font_definitions() -> FontDefinitions {
     all
 }
 
-crate::deprecated::aliases!(theme::type_scale);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -309,8 +309,6 @@ pub fn causal_chain(timeline: &TimelineData, message: MessageId, max_length: usi
     chain
 }
 
-crate::deprecated::aliases!(timeline::arrows);
-
 #[cfg(test)]
 mod tests {
     use super::super::axis::{AxisSpacing, TimeAxis, VisibleRange};

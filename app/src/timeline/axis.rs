@@ -248,8 +248,6 @@ impl VisibleRange {
     }
 }
 
-crate::deprecated::aliases!(timeline::axis);
-
 #[cfg(test)]
 mod tests {
     use super::*;

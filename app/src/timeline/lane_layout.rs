@@ -184,8 +184,6 @@ impl LaneLayout {
     }
 }
 
-crate::deprecated::aliases!(timeline::lane_layout);
-
 #[cfg(test)]
 mod tests {
     use super::*;

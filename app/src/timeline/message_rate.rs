@@ -77,8 +77,6 @@ impl MessageRateChart {
     }
 }
 
-crate::deprecated::aliases!(timeline::message_rate);
-
 #[cfg(test)]
 mod tests {
     use super::super::axis::{AxisSpacing, TimeAxis, VisibleRange};

@@ -482,5 +482,3 @@ fn axis_end_time(inputs: &TimelineInputs<'_>) -> Time {
 fn latest_time_to_draw(inputs: &TimelineInputs<'_>) -> Time {
     if inputs.future { inputs.story.end } else { inputs.story.end.min(inputs.moment.at) }
 }
-
-crate::deprecated::aliases!(timeline);

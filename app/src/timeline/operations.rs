@@ -293,5 +293,3 @@ impl TimelinePainter<'_> {
         self.paint_text_unless_overlapping(PaintedElementKind::OperationLabel, place, style, &text, colour);
     }
 }
-
-crate::deprecated::aliases!(timeline::operations);

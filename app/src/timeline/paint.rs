@@ -778,8 +778,6 @@ fn flag_target(command: &Command) -> Option<String> {
     (1..=MAX_ACTORS).contains(&actors.len()).then(|| join_with(actors, " "))
 }
 
-crate::deprecated::aliases!(timeline::paint);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -94,5 +94,3 @@ impl TimelineViewport<'_> {
             .map_or(Time(arrow.sent.0.saturating_add(ASSUMED_MESSAGE_LATENCY_NANOS)), |flight| flight.arrives)
     }
 }
-
-crate::deprecated::aliases!(timeline::viewport);

@@ -24,7 +24,7 @@ mod pointer;
 mod selection;
 mod still_panel;
 mod token_ring;
-pub(crate) mod views;
+pub mod views;
 
 use std::borrow::Cow;
 

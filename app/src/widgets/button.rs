@@ -347,5 +347,3 @@ pub fn dropdown_button(ui: &mut Ui, label: &str, note: &str) -> Response {
     with_tooltip(response, if elided { &full_label } else { "" }, "")
         .on_hover_cursor(CursorIcon::PointingHand)
 }
-
-crate::deprecated::aliases!(widgets::button);

@@ -224,5 +224,3 @@ fn label_font() -> FontId {
 
 #[cfg(test)]
 mod tests;
-
-crate::deprecated::aliases!(widgets);

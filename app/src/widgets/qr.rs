@@ -28,5 +28,3 @@ pub fn show_qr_code(ui: &mut Ui, code: &QrCode, max_side: f32, accessible_name: 
         }
     }
 }
-
-crate::deprecated::aliases!(widgets::qr);

@@ -7,7 +7,6 @@ const REAL_TIME_FALLBACK_HINT: &str = "run the program in real time with `pothol
 
 /// Why a program could not be started or had to be killed. Each message names the cause and says what to do.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum Error {
     #[error("Virtual time needs Linux on x86-64. Use a Linux virtual machine, or {REAL_TIME_FALLBACK_HINT}.")]
     UnsupportedPlatform,

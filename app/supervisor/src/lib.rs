@@ -11,9 +11,7 @@ mod error;
 mod launch;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod linux;
-#[doc(hidden)]
 pub mod output;
-#[doc(hidden)]
 pub mod random;
 mod step;
 #[cfg(any(test, not(all(target_os = "linux", target_arch = "x86_64"))))]

@@ -4,7 +4,7 @@ use std::io::Write;
 
 use lessons::Assignment;
 use lessons::assignment::variants::personalize;
-use potholes::state::assignment::assignment_link_params;
+use potholes::state::problems::assignment::assignment_link_params;
 use sim::RunPosition;
 
 use crate::support::{Folder, Said, say_if};

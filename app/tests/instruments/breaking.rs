@@ -9,7 +9,7 @@ use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Theme};
 use egui_kittest::kittest::Queryable;
 use potholes::action::{SidePanelTab, UiAction};
-use potholes::state::search::ViolationSearch;
+use potholes::state::failures::search::ViolationSearch;
 use sim::RunPosition;
 
 type Window = egui_kittest::Harness<'static, potholes::App>;

@@ -4,7 +4,7 @@ use eframe::egui::Role;
 use egui_kittest::kittest::Queryable;
 use potholes::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 
 use super::{DESK, PHONE, harness, until};
 

@@ -9,7 +9,7 @@ use lessons::assignment::variants::personalize;
 use potholes::App;
 use potholes::action::{AppPage, LessonAction, SidePanelTab, UiAction};
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 
 const UNFINISHED: &str = "class Node:\n    def request(self, r):\n        reply(r, {'ec";
 const FINISHED: &str = "class Node:\n    def request(self, r):\n        reply(r, {'echo': r['echo']})";

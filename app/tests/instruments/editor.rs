@@ -9,7 +9,7 @@ use potholes::App;
 use potholes::action::{LessonAction, RunEdit, Selection, SidePanelTab, UiAction};
 use potholes::command::Command;
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 use sim::{ActorId, RunPosition, Time};
 
 type Window = Harness<'static, App>;

@@ -8,7 +8,7 @@ use lessons::{Lesson, StepPhase};
 use potholes::App;
 use potholes::action::{LessonAction, UiAction};
 use potholes::state::State;
-use potholes::state::lesson::ActiveLesson;
+use potholes::state::learning::lesson::ActiveLesson;
 
 use super::{DESK, PHONE, harness, lab};
 

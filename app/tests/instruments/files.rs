@@ -7,7 +7,7 @@ use egui_kittest::kittest::{NodeT, Queryable};
 use potholes::App;
 use potholes::action::{RunEdit, SidePanelTab, UiAction};
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 use sim::code::files::{self, ProgramFile};
 use sim::{RunPosition, Time};
 

@@ -9,8 +9,8 @@ use potholes::App;
 use potholes::action::{AppPage, UiAction};
 use potholes::command::Command;
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
-use potholes::state::{gallery, home};
+use potholes::state::pages::{gallery, home};
+use potholes::state::storage::saved_state::SavedState;
 use sim::view::ActorStatus;
 use sim::{ActorId, RunPosition, Time};
 

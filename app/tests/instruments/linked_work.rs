@@ -8,7 +8,7 @@ use lessons::assignment::variants::personalize;
 use potholes::App;
 use potholes::action::{LessonAction, RunEdit, SidePanelTab, UiAction};
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 
 use super::drafts::{apply, editor, press, replace_text};
 use super::named_tests::wait_for;

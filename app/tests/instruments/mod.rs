@@ -26,7 +26,7 @@ use egui_kittest::Harness;
 use potholes::App;
 use potholes::raster::ScreenshotOptions;
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 use run::{Playback, Run};
 use sim::Time;
 

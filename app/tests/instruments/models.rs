@@ -7,8 +7,8 @@ use eframe::egui::{Key, Theme};
 use egui_kittest::kittest::Queryable;
 use potholes::action::{AppPage, ConsistencyMapAction, UiAction};
 use potholes::state::State;
-use potholes::state::lesson::ActiveLesson;
-use potholes::state::saved_state::SavedState;
+use potholes::state::learning::lesson::ActiveLesson;
+use potholes::state::storage::saved_state::SavedState;
 use run::Playback;
 use sim::RunPosition;
 

@@ -8,7 +8,7 @@ use lessons::project::STAGES;
 use potholes::App;
 use potholes::action::{SidePanelTab, UiAction};
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 use serde_json::{Value, json};
 
 use super::{DESK, PHONE, harness, snapshot};

@@ -5,7 +5,7 @@ use egui_kittest::kittest::Queryable;
 use lessons::assignment::practice::built_in_text;
 use potholes::action::UiAction;
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 use sim::{RunPosition, Time};
 
 use super::{DESK, PHONE, harness, snapshot, until};

@@ -8,7 +8,7 @@ use lessons::assignment::audit::marked_incident_log;
 use lessons::assignment::observations::Observations;
 use lessons::assignment::practice::built_in_text;
 use potholes::App;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 use potholes::state::{State, palette_search};
 use run::{Playback, Run};
 use sim::{RunPosition, Time};

@@ -8,7 +8,7 @@ use potholes::App;
 use potholes::action::{AppPage, RunEdit, UiAction};
 use potholes::command::Command;
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 use sim::{RunPosition, Time};
 
 use super::named_tests::wait_for;

@@ -8,8 +8,8 @@ use egui_kittest::kittest::Queryable;
 use potholes::App;
 use potholes::action::{AppPage, UiAction, WindowLayoutMode};
 use potholes::state::State;
-use potholes::state::gallery::{self, FailureSymptom};
-use potholes::state::saved_state::SavedState;
+use potholes::state::pages::gallery::{self, FailureSymptom};
+use potholes::state::storage::saved_state::SavedState;
 use sim::{RunPosition, Time};
 
 /// A Raft run that is opened from its link, with the options `words` appended.

@@ -20,7 +20,7 @@ use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
 use potholes::App;
 use potholes::action::{AppPage, Selection, SidePanelTab, UiAction};
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 use potholes::state::{State, palette_search};
 use serde_json::Value;
 use sim::{ActorId, LabList, RunPosition, Time};

@@ -4,7 +4,7 @@
 use eframe::egui::Rect;
 use egui_kittest::kittest::NodeT;
 use potholes::canvas::overlap::{self, ElementOutline, PaintedElementKind};
-use potholes::state::headline::VerdictHeadline;
+use potholes::state::failures::headline::VerdictHeadline;
 
 use super::*;
 use crate::support::sample_labs;

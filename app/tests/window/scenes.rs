@@ -4,7 +4,7 @@ use eframe::egui::{Context, Pos2, RawInput, Rect, Theme};
 use lessons::{Lesson, LessonHandle};
 use potholes::action::WindowLayoutMode;
 use potholes::canvas::overlap::{self, PaintedElementKind};
-use potholes::state::saved_state::ThemeChoice;
+use potholes::state::storage::saved_state::ThemeChoice;
 
 use super::*;
 

@@ -12,7 +12,6 @@ mod memory;
 mod process;
 mod program;
 
-#[doc(hidden)]
 pub use {
     error::{LoadError, StopReason},
     process::Process,

@@ -186,13 +186,11 @@ impl Assignment {
     }
 
     /// Returns `(current, target)` for a numeric goal that has not been reached yet.
-    #[doc(hidden)]
     pub fn goal_progress(&self, playback: &Playback) -> Option<(i64, i64)> {
         self.goal.as_ref()?.progress(playback)
     }
 
     /// What keeps the run from passing at the playback's current position, one clause each.
-    #[doc(hidden)]
     pub fn describe_shortfalls(&self, playback: &Playback) -> Vec<String> {
         let is_unmet =
             self.goal.as_ref().is_some_and(|goal| !goal.holds(playback, ConditionEventWindow::default()));

@@ -87,7 +87,6 @@ impl Grader {
     }
 
     /// Leaves out the search for a failure, because the caller has seen the program survive that same search.
-    #[doc(hidden)]
     pub fn skip_search(&mut self) {
         if let Stage::Run(judge) = &mut self.stage {
             judge.finish_search(SearchOutcome {
@@ -127,7 +126,6 @@ impl Grader {
     }
 
     /// Takes the run in which the program failed, if there is one.
-    #[doc(hidden)]
     pub fn take_failed_test(&mut self) -> Option<Box<FailedTest>> {
         let Stage::Run(judge) = &mut self.stage else { return None };
         judge.take_counterexample().map(Box::new)
@@ -140,7 +138,6 @@ impl Grader {
     }
 
     /// The results of the named tests that have finished.
-    #[doc(hidden)]
     pub fn finished_tests(&self) -> &[TestResult] {
         &self.test_results
     }
@@ -254,8 +251,6 @@ impl Assignment {
         Grader::new(self, run, shown).grade_to_completion()
     }
 }
-
-crate::deprecated::aliases!(assignment::grading);
 
 #[cfg(test)]
 mod tests {

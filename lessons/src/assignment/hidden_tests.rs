@@ -46,7 +46,6 @@ fn definitions(text: &str) -> Vec<(String, Vec<String>)> {
 impl Assignment {
     /// The names of the tests that students do not have. `copies` are texts that they handed in, of which some may be their copy of
     /// this assignment. They also have the project's stages. If no copy is known, only a test that says `hidden: yes` is hidden.
-    #[doc(hidden)]
     pub fn hidden_test_names(&self, copies: impl IntoIterator<Item = String>) -> Vec<String> {
         let mut unseen = definitions(&self.text);
         let count = unseen.len();

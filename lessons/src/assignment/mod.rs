@@ -3,17 +3,12 @@
 //! The teacher's file (`file`) defines the assignment, and a student submits a run. [`Grader`] trusts only that run, and
 //! ignores any task or goal in the submitted link. The app applies the same rules, so students know the result before submitting.
 
-#[doc(hidden)]
 pub mod audit;
 mod board;
-#[doc(hidden)]
 pub mod deadline;
-#[doc(hidden)]
 pub mod design_test;
 mod earlier_answers;
-#[doc(hidden)]
 pub mod failed_test;
-#[doc(hidden)]
 pub mod feedback;
 mod file;
 mod goal;
@@ -21,50 +16,31 @@ mod grade;
 mod grading;
 mod header;
 mod hidden_tests;
-#[doc(hidden)]
 pub mod incident;
-#[doc(hidden)]
 pub mod includes;
-#[doc(hidden)]
 pub mod judge;
-#[doc(hidden)]
 pub mod key;
-#[doc(hidden)]
 pub mod lab_errors;
-#[doc(hidden)]
 pub mod leaks;
-#[doc(hidden)]
 pub mod link;
-#[doc(hidden)]
 pub mod named_tests;
-#[doc(hidden)]
 pub mod observations;
-#[doc(hidden)]
 pub mod practice;
 mod programs;
 #[cfg(not(target_arch = "wasm32"))]
-#[doc(hidden)]
 pub mod ready;
 mod replay;
 mod rules;
-#[doc(hidden)]
 pub mod scenarios;
-#[doc(hidden)]
 pub mod scheme;
-#[doc(hidden)]
 pub mod score;
 mod script;
 pub mod similarity;
 mod supplied;
-#[doc(hidden)]
 pub mod task;
-#[doc(hidden)]
 pub mod test_result;
-#[doc(hidden)]
 pub mod unmet;
-#[doc(hidden)]
 pub mod variants;
-#[doc(hidden)]
 pub mod verdict;
 
 pub use crate::header::ASSIGNMENT_REQUIREMENT_KEYS;
@@ -123,10 +99,8 @@ pub struct Assignment {
     /// The file's text without the key, the solution, the hidden tests and the comments. Students receive only this.
     pub text: String,
     /// The header lines that define the hidden tests. Those tests are graded, but are left out of [`Self::text`].
-    #[doc(hidden)]
     pub hidden_tests: String,
     /// The teacher's key, if the file has it. [`Self::text`] has only its ID.
-    #[doc(hidden)]
     pub key: Option<key::Key>,
 }
 
@@ -267,5 +241,3 @@ fn resolve_id_or_alias(
         None => unknown_word_message(noun, name, &words),
     })
 }
-
-crate::deprecated::aliases!(assignment);

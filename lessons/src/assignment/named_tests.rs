@@ -393,19 +393,16 @@ fn validate_hidden_tests(tests: &[NamedTest]) -> Result<(), LineError> {
 
 impl Assignment {
     /// Whether the header has `test:` lines.
-    #[doc(hidden)]
     pub fn has_named_tests(&self) -> bool {
         header_entries(&self.text).iter().any(|(_, key, _)| key == "test")
     }
 
     /// Whether the assignment tests a program, with named tests or `survives:`.
-    #[doc(hidden)]
     pub fn tests_program(&self) -> bool {
         self.survives > 0 || self.has_named_tests()
     }
 
     /// Whether this is a practice problem that asks only for a repaired program. It reads the header, so keep the result.
-    #[doc(hidden)]
     pub fn is_repair(&self) -> bool {
         let header = header_entries(&self.text);
         let is_problem = header

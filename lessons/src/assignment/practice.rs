@@ -121,7 +121,6 @@ impl Practice {
     }
 
     /// Whether the author's clues take the place of the hints that are computed for any other program.
-    #[doc(hidden)]
     pub fn has_own_hints(&self) -> bool {
         self.is_problem() && !self.clues.is_empty()
     }

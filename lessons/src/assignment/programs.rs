@@ -259,7 +259,6 @@ pub(super) fn default_module_names(text: &str) -> Vec<&str> {
 
 impl Assignment {
     /// The task's description as Markdown: the file's body, without its programs and its lab.
-    #[doc(hidden)]
     pub fn handout(&self) -> String {
         let text = variants::expand(&self.text).unwrap_or_default();
         let lines: Vec<&str> = text.lines().map(str::trim_end).collect();

@@ -154,13 +154,11 @@ impl Assignment {
     }
 
     /// The rules that `run` breaks, each as a clause.
-    #[doc(hidden)]
     pub fn broken_rules(&self, run: &Run) -> Vec<String> {
         self.check_submission_rules(run).broken_rules
     }
 
     /// The number of commands that `run` adds to the starting run.
-    #[doc(hidden)]
     pub fn learner_command_count(&self, run: &Run) -> usize {
         self.check_submission_rules(run).student_command_indices.len()
     }
@@ -172,7 +170,6 @@ impl Assignment {
     }
 
     /// Returns `None` if `learner_run` is from another lab. The definition of an assignment's own lab never comes from that run.
-    #[doc(hidden)]
     pub fn starting_run_with_learner_program(&self, learner_run: &Run) -> Option<Run> {
         let mut run =
             self.given.as_ref().filter(|given| given.run.lab_id() == learner_run.lab_id())?.run.clone();
@@ -228,7 +225,6 @@ impl Assignment {
     }
 
     /// Whether `command` is a fault that no passing run can have.
-    #[doc(hidden)]
     pub fn forbids(&self, run: &Run, command: &Command) -> bool {
         is_fault(run, command, self.given.as_ref().map_or(&[], |given| &given.change))
             && !self.is_free_move(command, moves::ends_in_mode(&run.commands))

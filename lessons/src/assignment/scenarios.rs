@@ -303,13 +303,11 @@ pub(super) fn with_settings(parameters: &Parameters, assignments: &str) -> Resul
 
 impl Assignment {
     /// Whether the assignment is judged by scenarios, and not by the learner's own run.
-    #[doc(hidden)]
     pub fn has_scenarios(&self) -> bool {
         header_entries(&self.text).iter().any(|(_, key, _)| key == "scenario")
     }
 
     /// The settings that the learner may change, in the lab's order.
-    #[doc(hidden)]
     pub fn changeable_settings(&self) -> Vec<&'static sim::Parameter> {
         let Some(given) = &self.given else { return Vec::new() };
         let all = given.run.lab().parameters().iter();
@@ -319,7 +317,6 @@ impl Assignment {
 
     /// The starting run with the settings of `run`, which is all that scenarios judge. `None` if the assignment has no scenarios,
     /// or `run` is from another lab.
-    #[doc(hidden)]
     pub fn design_of(&self, run: &Run) -> Option<Run> {
         let given =
             self.given.as_ref().filter(|given| given.run.has_same_lab(run) && self.has_scenarios())?;

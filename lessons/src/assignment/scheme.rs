@@ -54,7 +54,6 @@ pub struct Scheme {
 }
 
 /// The value of `figure:` that stands for the message diagram, as in a lesson's `scene:` line.
-#[doc(hidden)]
 pub const MESSAGES_FIGURE: &str = "messages";
 
 /// The result of marking a student's exercises.
@@ -142,7 +141,6 @@ impl Scheme {
     }
 
     /// The figure on which the run opens: the ID of one of the lab's panels, or `messages`.
-    #[doc(hidden)]
     pub fn figure(&self) -> Option<&str> {
         self.figure.as_deref()
     }
@@ -355,14 +353,12 @@ impl MilestoneTest {
 
 impl Assignment {
     /// The assignment's marking scheme.
-    #[doc(hidden)]
     pub fn scheme(&self) -> Scheme {
         // Parsing the assignment has validated its text. A legacy link has no text, and no scheme.
         Scheme::parse(&self.text_with_hidden_tests(), self).unwrap_or_default()
     }
 
     /// The assignment's tests. With a `survives:` line outside any test, all that it asks of a bare program counts as one test.
-    #[doc(hidden)]
     pub fn tests(&self) -> Vec<NamedTest> {
         let scheme = self.scheme();
         let Some(given) = self.given.as_ref().filter(|_| self.survives > 0) else { return scheme.tests };
@@ -384,7 +380,6 @@ impl Assignment {
     }
 
     /// Whether the assignment asks for a run or a program, and not only for answers to exercises.
-    #[doc(hidden)]
     pub fn has_run_task(&self) -> bool {
         self.has_goal() || self.has_scenarios() || self.has_named_tests()
     }

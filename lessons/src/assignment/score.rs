@@ -45,7 +45,6 @@ impl Score {
 impl Assignment {
     /// Grades a run together with the answers in this copy of the assignment. `finish` advances a grader; if it stops early, the
     /// grade is undecided.
-    #[doc(hidden)]
     pub fn score(&self, run: &Run, shown: RunPosition, finish: &dyn Fn(&mut Grader)) -> Score {
         let scheme = self.scheme();
         let mut score = self.score_run(&scheme, run, shown, finish);

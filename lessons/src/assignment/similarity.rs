@@ -5,7 +5,6 @@
 //! result is a note for the teacher, who should look at both submissions. It never changes a grade, although
 //! `potholes grade` gives none to a copy of one of our own solutions.
 
-#[doc(hidden)]
 pub mod solutions;
 
 use super::Assignment;
@@ -104,7 +103,6 @@ pub struct SubmissionSimilarity {
 
 impl SubmissionSimilarity {
     /// Whether the runs are identical, but so simple that two students may well have found them independently.
-    #[doc(hidden)]
     pub fn may_be_coincidence(&self) -> bool {
         !self.is_beyond_chance
     }
@@ -112,7 +110,6 @@ impl SubmissionSimilarity {
 
 /// A program that comes with Potholes, so that any student can read it.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct PublishedProgram {
     /// Where it is, as in “the lab's built-in program”.
     pub origin: String,
@@ -148,19 +145,16 @@ impl PublishedProgram {
 impl SubmissionFingerprint {
     /// The percentage of the submitted program, apart from the starter code, that is also in `published`. Returns `None` if that
     /// much could be chance.
-    #[doc(hidden)]
     pub fn percent_shared_with(&self, published: &PublishedProgram) -> Option<usize> {
         shared_percent(&self.program_ngrams, &published.ngrams)
     }
 
     /// Like [`Self::percent_shared_with`], for one of the project's solutions.
-    #[doc(hidden)]
     pub fn percent_shared_with_solution(&self, solution: &PublishedSolution) -> Option<usize> {
         solution.percent_shared_with(&self.shapes)
     }
 
     /// The percentage of `solution` that is in the submitted program, if that is enough to call the program a copy of it.
-    #[doc(hidden)]
     pub fn percent_copied_from(&self, solution: &PublishedSolution) -> Option<usize> {
         solution.percent_copied_into(&self.shapes)
     }
@@ -468,8 +462,6 @@ fn normalized_tokens(program: &str) -> Vec<&str> {
     }
     tokens
 }
-
-crate::deprecated::aliases!(assignment::similarity);
 
 #[cfg(test)]
 mod tests {

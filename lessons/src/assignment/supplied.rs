@@ -62,7 +62,6 @@ impl Assignment {
     }
 
     /// The files that students start from, including the supplied ones. The first is the main file.
-    #[doc(hidden)]
     pub fn starter_files(&self) -> Vec<ProgramFile> {
         let mut all = self.starter().map(|starter| files::split(starter.text())).unwrap_or_default();
         // The text of a single-file program does not have the file's name.
@@ -78,7 +77,6 @@ impl Assignment {
     ///
     /// # Errors
     /// The files do not form a program, because of their names or sizes.
-    #[doc(hidden)]
     pub fn with_supplied_files(&self, program: &ProgramSource) -> Result<ProgramSource, FilesError> {
         let defaults = super::programs::default_module_names(&self.text);
         restore(self.starter(), &add_defaults(self.starter(), &defaults, program)?)

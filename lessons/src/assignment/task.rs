@@ -131,7 +131,6 @@ impl Assignment {
 
     /// What the assignment asks of the program in `learner_run`, for testing it before it is submitted. A goal that the learner has
     /// yet to reach by hand is left out. Returns `None` if there is no `survives:` line, or if `learner_run` is from another lab.
-    #[doc(hidden)]
     pub fn program_task(&self, learner_run: &Run) -> Option<Task> {
         let base = self.base_run_for_grading_program(learner_run)?;
         let submission = self.check_submission_rules(&self.run_to_submit(learner_run));

@@ -35,7 +35,6 @@ pub fn personalize(text: &str, student: &str, answers: &[String]) -> String {
 }
 
 /// Returns a student's copy of an assignment without their ID and answers.
-#[doc(hidden)]
 pub fn without_student(text: &str) -> String {
     with_students_lines(text, "")
 }

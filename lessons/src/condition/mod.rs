@@ -277,5 +277,3 @@ impl fmt::Display for Condition {
         f.write_str(&self.text)
     }
 }
-
-crate::deprecated::aliases!(condition);

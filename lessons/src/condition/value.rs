@@ -72,5 +72,3 @@ fn write_duration(span: Span, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} ms", (span.0 + 500_000) / 1_000_000)
     }
 }
-
-crate::deprecated::aliases!(condition::value);

@@ -59,7 +59,6 @@ impl Election {
     }
 
     /// The nodes that would grant a candidate their vote, and those that would refuse.
-    #[doc(hidden)]
     pub fn votes(&self, candidate: usize) -> (Vec<usize>, Vec<usize>) {
         (0..self.logs.len()).partition(|voter| self.last(*voter) <= self.last(candidate))
     }

@@ -10,7 +10,6 @@ use crate::{LessonSession, LessonStep};
 
 impl LessonStep {
     /// Whether one of the step's own `scene:` lines has `drag=`.
-    #[doc(hidden)]
     pub fn offers_handles(&self) -> bool {
         let options = self.scene_lines().filter_map(|(_, line)| line.split('|').next());
         options.flat_map(str::split_whitespace).any(|word| word.starts_with("drag="))

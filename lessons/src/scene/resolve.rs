@@ -69,7 +69,6 @@ pub(super) struct Resolution {
     candidates: Option<Candidates>,
 }
 
-#[doc(hidden)]
 impl LessonSession {
     /// The current step's figures and marks, or `None` if it shows the workbench.
     pub fn scene(&self, playback: &Playback) -> Option<Scene> {

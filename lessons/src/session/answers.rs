@@ -59,7 +59,6 @@ impl LessonSession {
     }
 
     /// The index of the choice whose reply is shown: the learner's own or, if they were not sure, the correct one.
-    #[doc(hidden)]
     pub fn explained_choice(&self, playback: &Playback) -> Option<usize> {
         match self.current_answer().filter(|_| self.phase == StepPhase::Done && !self.is_broken)? {
             LearnerAnswer::Choice(index) => Some(index),
@@ -88,7 +87,6 @@ impl LessonSession {
     }
 
     /// The index of the first choice that is correct in this run.
-    #[doc(hidden)]
     pub fn correct_choice(&self, playback: &Playback) -> Option<usize> {
         match &self.outcome {
             Some(outcome) => outcome.correct_choice(),
@@ -98,7 +96,6 @@ impl LessonSession {
     }
 
     /// Keeps the outcome of a step that an answer has just completed. Later changes of position then leave its text as it is.
-    #[doc(hidden)]
     pub fn keep_outcome(&mut self, playback: &Playback) {
         if self.phase != StepPhase::Done || self.outcome.is_some() || self.is_broken {
             return;

@@ -47,7 +47,6 @@ impl LessonSession {
     }
 
     /// The number of tests that the step asks for, which is the count in its solution's `search` action.
-    #[doc(hidden)]
     pub fn required_test_count(&self) -> Option<u64> {
         let count =
             |action: &StepAction| if let StepAction::Search(tests) = action { Some(*tests) } else { None };
@@ -56,7 +55,6 @@ impl LessonSession {
 
     /// If the step is a challenge with a scene, replaces an earlier failure on screen with the run that its marks describe: its
     /// demo, or else its own run. The program and its passed trials stay.
-    #[doc(hidden)]
     pub fn return_to_run_of_scene(&mut self, playback: &mut Playback) {
         if self.step().has_demo() {
             // The learner's program may never meet one of the demo's conditions. The scene then shows the run so far.

@@ -33,7 +33,6 @@ pub(super) struct PressedControls {
     latest_pause: Time,
 }
 
-#[doc(hidden)]
 impl LessonSession {
     /// The current step's controls, and whether its goal has been missed.
     pub fn task(&self, playback: &Playback) -> Task {

@@ -11,7 +11,6 @@ use crate::scene::SceneCache;
 use crate::task::ControlLine;
 
 /// Why the step's question, marks and explanation do not apply to the run on screen.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Departure {
     /// The learner has changed the run, or switched to another.
@@ -22,7 +21,6 @@ pub enum Departure {
     BrokenStep,
 }
 
-#[doc(hidden)]
 impl LessonSession {
     /// Returns `None` if the step's text applies to the run on screen.
     pub fn departure(&self, playback: &Playback) -> Option<Departure> {

@@ -19,16 +19,15 @@ mod solution;
 mod text;
 
 pub(crate) use actions::{CONDITION_WAIT_EVENT_BUDGET, finish_replay, make_room_to_wait};
-#[doc(hidden)]
 pub use departure::Departure;
 
 use std::sync::{Arc, OnceLock};
 
 use run::{Playback, Run};
 use serde::{Deserialize, Serialize};
-use sim::{RunPosition, Span, Time};
+use sim::{RunPosition, Time};
 
-use crate::file::{HintKind, Lesson, LessonStep};
+use crate::file::{Lesson, LessonStep};
 use crate::handle::LessonHandle;
 use crate::header::LabRunSpec;
 use crate::prose::RenderedProseSpan;
@@ -285,12 +284,9 @@ impl LessonSession {
     }
 
     /// Completes the current step if it is an exercise. The caller marks the answers.
-    #[doc(hidden)]
     pub fn complete_exercise(&mut self) {
         if !self.step().is_about_run() {
             self.phase = StepPhase::Done;
         }
     }
 }
-
-crate::deprecated::aliases!(session);

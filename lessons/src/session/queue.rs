@@ -111,7 +111,6 @@ impl LessonSession {
 
     /// Performs the next queued action in move mode, where there is nothing to wait for. Returns false if none is left, and the
     /// solution is then over.
-    #[doc(hidden)]
     pub fn perform_next_move(&mut self, playback: &mut Playback) -> bool {
         self.drop_solution_if_run_changed(playback);
         // A move in the past would replace the solution's earlier moves.

@@ -75,7 +75,6 @@ impl Offer {
 
 impl StepAction {
     /// The simulator's command that this action issues, with the aliases of the run's lab resolved.
-    #[doc(hidden)]
     pub fn command_in(&self, playback: &Playback) -> Option<Command> {
         let Some(StepCommand::Simulator(mut command)) = self.command() else { return None };
         playback.lab().names().resolve_aliases(&mut command);

@@ -11,13 +11,10 @@ mod opening;
 use std::fmt;
 use std::sync::OnceLock;
 
-#[doc(hidden)]
 pub use opening::{Opening, opening};
 use sim::rules::{LabSource, SourceFile};
 use sim::{Lab, LabList};
-#[doc(hidden)]
 pub use yours::algorithms::{OWN_LAB_ID, own::OwnLabError, undefined_names};
-#[doc(hidden)]
 pub use yours::reachable_bytes;
 
 /// The built-in labs, in the order in which menus show them.
@@ -91,7 +88,6 @@ pub fn lab(id: &str) -> Option<&'static dyn Lab> {
 }
 
 /// Returns every “be the node” exercise. Code that the web app uses must call this through `run::on_demand`.
-#[doc(hidden)]
 pub fn node_exercises() -> impl Iterator<Item = &'static sim::cases::NodeExercise> {
     let by_lab = [
         consensus::raft::NODE_EXERCISES,
@@ -108,7 +104,6 @@ pub fn node_exercises() -> impl Iterator<Item = &'static sim::cases::NodeExercis
 ///
 /// # Errors
 /// Gives the first mistake in either text.
-#[doc(hidden)]
 pub fn own_lab(definition: &str, workload: &str) -> Result<&'static dyn Lab, OwnLabError> {
     Ok(yours::algorithms::own::load(definition, workload)?)
 }
@@ -154,7 +149,6 @@ fn is_valid_lab_id(id: &str) -> bool {
 
 /// Why [`register_labs`] refused a list of labs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LabRegistrationError {
     /// The ID is empty, is too long or contains a character that is not allowed.
     InvalidId(&'static str),

@@ -7,7 +7,6 @@ use sim::Lab;
 
 /// How a lab opens for free play.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Opening {
     /// The ID of the panel to show.
     pub figure: &'static str,

@@ -392,5 +392,3 @@ fn trie_node_value(node: u32) -> Value {
         node => Value::Int(i64::from(node)),
     }
 }
-
-crate::deprecated::aliases!(append_rewrite);

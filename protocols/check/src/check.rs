@@ -99,8 +99,6 @@ pub const DEFAULT_STEP_BUDGET: u64 = 2_000_000_000;
 
 /// Why a history cannot be checked as requested.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[non_exhaustive]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum HistoryCheckError {
     /// The guarantee does not apply to the history's data model, such as a register or a queue. `known` lists the guarantees that
     /// do.
@@ -441,7 +439,6 @@ impl HistoryCheck {
     }
 
     /// Whether `guarantee` can be checked on this history at all.
-    #[doc(hidden)]
     pub fn can_check(history: &ImportedHistory, guarantee: Guarantee) -> bool {
         match history.model.is_transactional() {
             true => TRANSACTION_GUARANTEES.contains(&guarantee),
@@ -851,5 +848,3 @@ fn client_name(imported: &ImportedHistory, lane: u32) -> String {
     }
     imported.lanes.get(lane as usize).map_or_else(|| format!("c{lane}"), ToString::to_string)
 }
-
-crate::deprecated::aliases!(check);

@@ -166,7 +166,6 @@ impl Operation {
 
 /// Why a history rejected an event. The history is left unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum HistoryError {
     /// An event at position `at` follows one at position `last`, but positions must be strictly increasing.
     #[error(
@@ -378,8 +377,6 @@ pub(crate) fn events_sorted_by_position<'o>(
     events.sort_unstable();
     events
 }
-
-crate::deprecated::aliases!(history);
 
 #[cfg(test)]
 mod tests {

@@ -3,7 +3,7 @@
 //! A lab does not call this crate. It names a model from [`models`] and claims each [`Guarantee`](names::Guarantee) by ID, and
 //! Potholes checks its clients' history.
 //!
-//! Within the workspace, this crate depends only on `derive`. It must not know about the simulator, protocols or the UI,
+//! Within the workspace, this crate depends only on `shorten`. It must not know about the simulator, protocols or the UI,
 //! and it must not use the wall clock, threads, I/O or hash-map iteration order.
 //!
 //! Pass the events of a run to a [`LinearizabilityMonitor`] as they happen, and ask for the [`LinearizabilityVerdict`] at any time. After a
@@ -46,8 +46,6 @@
 //! - [`live`]: [`LiveCheckers`], which checks all guarantees of a run incrementally.
 //! - [`mod@proof`]: counterexamples ([`Explains`], [`ViolationProof`], [`ProofOrderingConstraint`]) and their explanation in prose ([`ViolationExplanation`]).
 
-#[rustfmt::skip]
-mod deprecated;
 pub mod append_rewrite;
 pub mod check;
 pub mod consistency;
@@ -64,7 +62,6 @@ pub mod models;
 pub mod names;
 pub mod proof;
 pub mod read;
-#[doc(hidden)]
 pub mod sorting;
 mod txn;
 pub mod value;
@@ -78,7 +75,4 @@ pub use live::LiveCheckers;
 pub use models::{Model, ModelError, RegisterCall, SingleValueModel};
 pub use proof::{Explains, OrderingConstraintReason, ProofOrderingConstraint, ViolationProof};
 pub use value::{Value, Values};
-#[doc(hidden)]
 pub use versioned::versioned_operation_label;
-
-crate::deprecated::aliases!(crate);

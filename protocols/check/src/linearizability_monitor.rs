@@ -505,5 +505,3 @@ pub(crate) fn linearize_without_search(history: &History) -> Option<Vec<u32>> {
     }
     judge.witness(history)?.into_iter().map(|id| history.index_of(id)).collect()
 }
-
-crate::deprecated::aliases!(linearizability_monitor);

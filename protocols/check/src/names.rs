@@ -227,8 +227,6 @@ impl Guarantee {
     }
 }
 
-crate::deprecated::aliases!(names);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -134,8 +134,6 @@ pub(crate) fn as_pair(value: &Value) -> Option<(&Value, &Value)> {
     }
 }
 
-crate::deprecated::aliases!(value);
-
 #[cfg(test)]
 mod tests {
     use super::*;

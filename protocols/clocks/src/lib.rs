@@ -14,8 +14,6 @@
 //!
 #![doc = include_str!("example.md")]
 
-#[rustfmt::skip]
-mod deprecated;
 pub mod board;
 pub mod lock;
 pub mod logical;

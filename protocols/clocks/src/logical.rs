@@ -118,8 +118,6 @@ impl HybridClock {
     }
 }
 
-crate::deprecated::aliases!(logical);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -253,8 +253,6 @@ impl CorrectedWallClock {
     }
 }
 
-crate::deprecated::aliases!(sync);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -80,8 +80,6 @@ impl TrueTime {
     }
 }
 
-crate::deprecated::aliases!(truetime);
-
 #[cfg(test)]
 mod tests {
     use super::*;

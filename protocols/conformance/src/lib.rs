@@ -23,7 +23,6 @@ pub mod generated_text;
 mod golden_files;
 pub mod hashes;
 mod names;
-#[doc(hidden)]
 pub mod panels;
 pub mod parallel;
 pub mod rule_cards;

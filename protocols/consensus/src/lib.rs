@@ -10,8 +10,6 @@
 //!
 #![doc = include_str!("example.md")]
 
-#[rustfmt::skip]
-mod deprecated;
 pub mod blocks;
 mod names;
 mod overrides;

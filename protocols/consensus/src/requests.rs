@@ -210,8 +210,6 @@ fn parse_key_value(argument: &str, usage: &str) -> Result<(Arc<str>, Arc<str>), 
     Ok((require_non_empty(key)?, require_non_empty(value)?))
 }
 
-crate::deprecated::aliases!(requests);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -234,8 +234,6 @@ impl KeyValueStore {
     }
 }
 
-crate::deprecated::aliases!(store);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -14,7 +14,6 @@ mod invariants;
 mod measures;
 mod messages;
 mod protocol;
-mod renamed;
 mod settings;
 mod sources;
 mod syntax_helpers;
@@ -190,24 +189,4 @@ pub fn display(input: TokenStream) -> TokenStream {
 #[proc_macro_derive(ToValue, attributes(value))]
 pub fn to_value(input: TokenStream) -> TokenStream {
     expand_derive(input, display::derive_to_value)
-}
-
-/// Keeps released code compiling after a rename, by generating a hidden, deprecated alias for each `OLD => new;` line.
-///
-/// ```text
-/// renamed! {
-///     struct Holder => Replica; // A type alias, for a struct with named fields.
-///     use Alarm => Timer; // A re-export, for any other item.
-///     const MOST_NODES: u16 => MAX_NODES;
-///     impl Replica {
-///         fn old(&self, term: u64) -> bool => is_stale;
-///     }
-///     impl Timer {
-///         Stand => Election; // A unit variant becomes an associated constant.
-///     }
-/// }
-/// ```
-#[proc_macro]
-pub fn renamed(input: TokenStream) -> TokenStream {
-    parse_macro_input!(input as renamed::DeprecatedAliases).0.into()
 }

@@ -137,7 +137,7 @@ pub fn derive_choice_setting(input: &DeriveInput) -> syn::Result<TokenStream> {
 
             /// Reads the choice that the parameter `id` is set to.
             pub fn read(parameters: &::sim::Parameters, id: &str) -> Self {
-                let word = parameters.choice(id);
+                let word = parameters.get_choice(id);
                 let at = Self::WORDS.iter().position(|one| *one == word).unwrap_or_default();
                 Self::ALL[at]
             }

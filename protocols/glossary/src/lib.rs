@@ -14,7 +14,6 @@
 mod lab_terms;
 mod terms;
 
-#[doc(hidden)]
 pub use lab_terms::{count_terms_for_lab, term_definitions_for_lab};
 pub use terms::REAL_WORLD_SYSTEM_TERMS;
 

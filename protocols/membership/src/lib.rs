@@ -10,8 +10,6 @@
 //!
 #![doc = include_str!("example.md")]
 
-#[rustfmt::skip]
-mod deprecated;
 pub mod swim;
 
 /// The source code of this crate's labs, for the app's code viewer.

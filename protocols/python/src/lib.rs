@@ -22,7 +22,6 @@ mod program;
 mod property;
 mod reachable;
 mod syntax;
-#[doc(hidden)]
 pub mod trace;
 mod types;
 mod undefined;
@@ -30,7 +29,6 @@ mod unknown;
 mod view;
 mod vm;
 
-#[doc(hidden)]
 pub use {
     error::{Error, ErrorKind, TraceEntry},
     expression::{EvaluationError, Expression},

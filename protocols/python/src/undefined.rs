@@ -6,7 +6,6 @@ use crate::machine::Machine;
 impl Machine {
     /// Each line of the learner's files that reads a name which nothing defines, with that name. The top level must have run.
     /// `module_at` gives the `__name__` of the file that has a line.
-    #[doc(hidden)]
     pub fn undefined_names<'a>(&self, module_at: impl Fn(u32) -> &'a str) -> Vec<(u32, &str)> {
         let instructions = || {
             let codes = self.program.0.codes.iter().filter(|code| code.is_user);

@@ -16,8 +16,6 @@
 //!
 #![doc = include_str!("example.md")]
 
-#[rustfmt::skip]
-mod deprecated;
 mod arguments;
 mod caller;
 pub mod chain;

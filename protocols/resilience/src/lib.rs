@@ -12,8 +12,6 @@
 //!
 #![doc = include_str!("example.md")]
 
-#[rustfmt::skip]
-mod deprecated;
 pub mod calls;
 mod charts;
 pub mod functions;

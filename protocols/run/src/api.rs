@@ -356,5 +356,3 @@ pub fn fault_class_name(fault: &FaultClass) -> String {
         FaultClass::Verb(words) => (*words).to_owned(),
     }
 }
-
-crate::deprecated::aliases!(api);

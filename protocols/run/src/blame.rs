@@ -519,5 +519,3 @@ pub(crate) fn is_command_tolerated(
         | Command::Verb { .. } => true,
     }
 }
-
-crate::deprecated::aliases!(blame);

@@ -379,5 +379,3 @@ impl CausalCone {
         (self.last_past_event_times.get(actor), self.first_future_event_times.get(actor))
     }
 }
-
-crate::deprecated::aliases!(causal_cone);

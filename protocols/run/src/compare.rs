@@ -184,5 +184,3 @@ impl RunComparison {
         self.divergence.is_some() || self.trace.events.len() as u64 >= wanted || self.has_ended
     }
 }
-
-crate::deprecated::aliases!(compare);

@@ -20,5 +20,3 @@ pub struct CounterfactualCauses {
     /// The events of the commands without which the violation does not occur.
     pub needed: Vec<EventId>,
 }
-
-crate::deprecated::aliases!(counterfactual);

@@ -531,5 +531,3 @@ impl<'a> TraceExplainer<'a> {
         steps
     }
 }
-
-crate::deprecated::aliases!(explanation);

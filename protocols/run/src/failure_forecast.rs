@@ -375,5 +375,3 @@ impl FailureForecaster {
         }
     }
 }
-
-crate::deprecated::aliases!(failure_forecast);

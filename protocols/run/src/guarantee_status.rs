@@ -27,7 +27,6 @@ pub struct GuaranteeStatus {
     /// Whether the lab promises the guarantee in this run and, if it does not, why.
     pub promised: GuaranteeOfferStatus,
     /// Why the absence of a violation proves nothing, if the guarantee counts. A run that ends with a doubt is undecided.
-    #[doc(hidden)]
     pub doubt: Option<Doubt>,
 }
 
@@ -190,7 +189,6 @@ pub(crate) fn guarantee_statuses(
 
 /// Whether a fault so far has voided a guarantee and is one that the lab as a whole does not tolerate. A tolerated fault does not
 /// count, even if it voids a guarantee with a narrower fault model, such as “Fresh reads without faults”.
-#[doc(hidden)]
 pub fn is_outside_fault_model(playback: &crate::Playback) -> bool {
     let (run, trace, event_count) = (playback.run(), playback.trace(), playback.view().events);
     let terms = offered_guarantees::guarantees_after_events(run.lab(), &run.parameters, trace, event_count);
@@ -211,7 +209,6 @@ pub(crate) fn is_labs_own(run: &Run, guarantee: &str) -> bool {
 
 /// Whether a report on `run` should mention `guarantee` even if it was not checked. That is so unless the guarantee belongs to
 /// another workload of a programmable lab, or to a requirement that the run does not ask for.
-#[doc(hidden)]
 pub fn is_relevant(run: &Run, guarantee: &str) -> bool {
     let (lab, parameters) = (run.lab(), &run.parameters);
     if lab.code(parameters).is_none() {
@@ -338,5 +335,3 @@ fn history_verdict(
         }
     }
 }
-
-crate::deprecated::aliases!(guarantee_status);

@@ -8,7 +8,6 @@ use sim::names::NameKind;
 
 /// The display text for a guarantee, or for a coverage goal (a situation that some run should reach).
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct GuaranteeDescription {
     /// The standard name: "Linearizability".
     pub title: Cow<'static, str>,
@@ -62,7 +61,6 @@ pub(crate) fn reported_name(sentence: &str) -> Option<&str> {
 
 /// Like [`describe_guarantee`], for a guarantee that may be violated as `sentence` describes. If a program reported that
 /// violation, the guarantee has the name that the program gave it.
-#[doc(hidden)]
 pub fn describe_violated(lab: &dyn Lab, id: &str, sentence: &str) -> GuaranteeDescription {
     let mut description = describe_guarantee(lab, id);
     if let Some(name) = reported_name(sentence) {
@@ -88,7 +86,6 @@ pub fn violation_headline(lab: &dyn Lab, id: &str, sentence: &str) -> String {
 
 /// Returns the name of the anomaly that `sentence` describes, if it is more basic than the one that any isolation level is known
 /// for. A transaction that misses its own write violates read atomic, for example, but is not a fractured read.
-#[doc(hidden)]
 pub fn basic_anomaly(sentence: &str) -> Option<&str> {
     use check::isolation::lattice::Anomaly::*;
     let basic = [

@@ -132,7 +132,6 @@ pub fn export_history(trace: &Trace, model: &str) -> Result<ImportedHistory, His
 ///
 /// # Errors
 /// As for [`export_history`].
-#[doc(hidden)]
 pub fn export_run_history(run: &Run, trace: &Trace) -> Result<HistoryFile, HistoryError> {
     let lab = run.lab();
     let mut file = HistoryFile::from(export_history(trace, lab.model(&run.parameters))?);
@@ -304,5 +303,3 @@ pub fn to_json_lines(trace: &Trace, model: &str) -> Result<String, HistoryError>
     let _ = write_history(&export_history(trace, model)?, OutputFormat::JsonLines, &mut bytes);
     Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
-
-crate::deprecated::aliases!(history);

@@ -26,7 +26,6 @@ impl IneffectiveCommand {
 }
 
 /// A command that was accepted, but has failed or is unfinished. It may have had part of its effect.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct IncompleteCommand {
     #[serde(flatten)]
@@ -35,7 +34,6 @@ pub struct IncompleteCommand {
     pub status: IncompleteStatus,
 }
 
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "status", rename_all = "lowercase")]
 pub enum IncompleteStatus {
@@ -132,5 +130,3 @@ fn describe_run_ended_reason(run: &Run, now: Time) -> String {
         format!("the run ends at {}", run.end)
     }
 }
-
-crate::deprecated::aliases!(ineffective_commands);

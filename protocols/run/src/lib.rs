@@ -41,19 +41,14 @@
 //! | [`plot`](mod@plot) | time series of one run |
 //! | [`figure`] | charts of many runs: reproductions of published figures, and distributions |
 
-#[rustfmt::skip]
-mod deprecated;
 pub mod api;
 mod blame;
 mod breach;
 pub mod causal_cone;
 pub mod compare;
 pub mod counterfactual;
-#[doc(hidden)]
 pub mod debug;
-#[doc(hidden)]
 pub mod diagram;
-#[doc(hidden)]
 pub mod every_order;
 pub mod explanation;
 pub mod export;
@@ -63,7 +58,6 @@ pub mod figure;
 pub mod guarantee_status;
 pub mod guarantees;
 pub mod history;
-#[doc(hidden)]
 pub mod history_figure;
 pub mod ineffective_commands;
 pub mod link;
@@ -73,12 +67,9 @@ mod loss_cause;
 mod lost_writes;
 mod measures;
 mod missing_claims;
-#[doc(hidden)]
 pub mod moves;
 mod offered_guarantees;
-#[doc(hidden)]
 pub mod on_demand;
-#[doc(hidden)]
 pub mod order_check;
 pub mod outage;
 pub mod pasted_link;
@@ -86,16 +77,11 @@ pub mod playback;
 pub mod plot;
 pub mod randomize;
 pub mod report;
-#[doc(hidden)]
 pub mod request_types;
-#[doc(hidden)]
 pub mod responses;
 pub mod run;
-#[doc(hidden)]
 pub mod scene;
-#[doc(hidden)]
 pub use check::sorting;
-#[doc(hidden)]
 pub mod story;
 pub mod sweep;
 pub mod text_format;
@@ -111,5 +97,3 @@ pub use playback::{IssuedCommand, Playback, PlaybackProgress, TimelineBranch};
 pub use report::{RunReport, execute_run};
 pub use run::{ParsedRun, Run};
 pub use text_format::ParseRunError;
-
-crate::deprecated::aliases!(crate);

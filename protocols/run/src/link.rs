@@ -91,7 +91,6 @@ pub fn url_payload(link: &str) -> &str {
 }
 
 /// Returns the encoded run in a link, without options such as `&present`.
-#[doc(hidden)]
 pub fn encoded_run_without_options(link: &str) -> &str {
     let is_run = |word: &&str| !word.contains('=') && !matches!(*word, "" | "embed" | "present" | "play");
     url_payload(link).split('&').find(is_run).unwrap_or_default()
@@ -126,5 +125,3 @@ fn inflate(bytes: &[u8]) -> Result<Vec<u8>, DecodeLinkError> {
         _ => DecodeLinkError::DecompressionFailed,
     })
 }
-
-crate::deprecated::aliases!(link);

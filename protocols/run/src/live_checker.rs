@@ -495,5 +495,3 @@ fn value_written_as_tombstone(operation: &sim::timeline_data::OperationRecord) -
     let is_delete = operation.function == "write" && operation.label.starts_with("delete ");
     operation.input.first().filter(|_| is_delete).map(ToString::to_string)
 }
-
-crate::deprecated::aliases!(live_checker);

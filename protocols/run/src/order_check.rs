@@ -334,7 +334,6 @@ fn first_of_each_client(requests: &[Command]) -> Vec<Command> {
     first
 }
 
-#[doc(hidden)]
 impl Playback {
     /// Asks for a check that stops at the first failure. An [`OrderSearch`] carries it out.
     pub fn request_order_check(&mut self, scope: Scope, start: Position) {

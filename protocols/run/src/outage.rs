@@ -53,7 +53,6 @@ fn recent_operations(trace: &Trace, now: Time) -> &[OperationRecord] {
 }
 
 /// Whether a client is waiting for the response to a write at `now`.
-#[doc(hidden)]
 pub fn is_write_waiting(trace: &Trace, now: Time) -> bool {
     let mut operations = recent_operations(trace, now).iter();
     operations.any(|operation| !is_read(operation) && operation.completed.is_none_or(|at| at > now))
@@ -111,8 +110,6 @@ fn detect_outage(operations: &[&OperationRecord], now: Time, outage_threshold: S
     let is_long = !clients.is_empty() && now.since(since) >= outage_threshold;
     is_long.then(|| Outage { since, clients: clients.into_iter().collect(), only_writes })
 }
-
-crate::deprecated::aliases!(outage);
 
 #[cfg(test)]
 mod tests {

@@ -233,8 +233,6 @@ fn add_random_faults(run: &mut Run, rng: &mut KeyedRng) {
     }
 }
 
-crate::deprecated::aliases!(randomize);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -118,14 +118,12 @@ impl RunExecution {
     }
 
     /// Ends the execution at this time if the run is longer.
-    #[doc(hidden)]
     pub fn stop_at(&mut self, end: Time) {
         self.stop_simulating_at = end.min(self.run.end);
     }
 
     /// Moves the end of a run without chaos to `end`, or to the present if that is later, and returns the new end. It must not
     /// be after the original end.
-    #[doc(hidden)]
     pub fn set_end(&mut self, end: Time) -> Time {
         self.run.end = end.max(self.now());
         (self.stop_simulating_at, self.is_done) = (self.run.end, self.stop_reason.is_some());
@@ -133,7 +131,6 @@ impl RunExecution {
     }
 
     /// What the run has exercised so far.
-    #[doc(hidden)]
     pub fn coverage(&self) -> &sim::coverage::Coverage {
         self.simulation.coverage()
     }
@@ -217,7 +214,6 @@ impl RunExecution {
     }
 
     /// The most serious thing that has gone wrong so far.
-    #[doc(hidden)]
     pub fn harm(&self) -> Option<Harm> {
         let all = Violated::all(&self.run, &self.trace, &self.guarantee_statuses(), self.event_count());
         Harm::find(&self.run, &self.trace, &all, self.actual_end_position().at)
@@ -306,7 +302,6 @@ impl RunExecution {
     }
 
     /// The error in the lab's own code that stopped the run, if there was one.
-    #[doc(hidden)]
     pub fn lab_error(&self) -> Option<&sim::lab::LabError> {
         self.trace.lab_error(self.event_count())
     }
@@ -530,7 +525,6 @@ pub(crate) fn run_checkers_to_completion(execution: &mut RunExecution, max_steps
 
 /// What `potholes run --json` prints.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct JsonReportDocument {
     /// The results of the run.
     #[serde(flatten)]
@@ -541,13 +535,11 @@ pub struct JsonReportDocument {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
     /// The commands that were accepted, but failed later or were unfinished at the end.
-    #[doc(hidden)]
     pub incomplete_commands: Vec<IncompleteCommand>,
 }
 
 /// Display titles for the IDs in a [`RunReport`] or in a sweep's summary.
 #[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
 pub struct ReportTitlesById {
     /// The lab's title.
     #[serde(rename = "lab")]
@@ -792,5 +784,3 @@ pub struct InvariantReport {
     #[serde(rename = "affects_exit_code")]
     pub counts: bool,
 }
-
-crate::deprecated::aliases!(report);

@@ -61,7 +61,6 @@ impl Run {
     }
 
     /// Whether both runs simulate the same lab; see [`is_same_lab`].
-    #[doc(hidden)]
     pub fn has_same_lab(&self, other: &Self) -> bool {
         is_same_lab(self.lab, other.lab)
     }
@@ -79,7 +78,6 @@ impl Run {
     }
 
     /// The run's **setup**: its lab, settings, seed, chaos level and length, without its program and commands.
-    #[doc(hidden)]
     pub fn to_setup(&self) -> Self {
         let mut parameters = self.parameters.clone();
         parameters.set_code(None);
@@ -103,7 +101,6 @@ impl Run {
     }
 
     /// Replaces the commands, and moves the end by the time that the moves gain or lose. Moves thus never use up the run.
-    #[doc(hidden)]
     pub fn set_commands_keeping_length(&mut self, commands: Vec<TimedCommand>) {
         let end = self.end_without_moves() + sim::moves::time_in_mode(&commands);
         (self.commands, self.end) = (commands, end.min(MAX_RUN_LENGTH));
@@ -129,7 +126,6 @@ impl Run {
 }
 
 /// Whether two labs are the same. Their IDs do not settle that, because all the labs that assignments define share one.
-#[doc(hidden)]
 pub fn is_same_lab(one: &dyn Lab, other: &dyn Lab) -> bool {
     one.about().id == other.about().id && one.definition() == other.definition()
 }
@@ -138,7 +134,6 @@ pub fn is_same_lab(one: &dyn Lab, other: &dyn Lab) -> bool {
 ///
 /// # Errors
 /// As for [`Lab::check_in`], or if an argument names a node that does not exist.
-#[doc(hidden)]
 pub fn validate_new_command(
     lab: &dyn Lab,
     command: &Command,
@@ -217,5 +212,3 @@ pub struct ParsedRun {
 pub const fn short_digest(digest: u64) -> u64 {
     digest & 0xffff_ffff
 }
-
-crate::deprecated::aliases!(run);

@@ -459,7 +459,6 @@ impl SweepSummary {
     }
 
     /// Whether requests ended, but not one succeeded. The guarantees about responses then had nothing to judge.
-    #[doc(hidden)]
     pub fn has_only_failed_requests(&self) -> bool {
         self.operations.ok == 0 && self.operations.failed + self.operations.unknown > 0
     }
@@ -530,8 +529,6 @@ impl MeasureDistribution {
         })
     }
 }
-
-crate::deprecated::aliases!(sweep);
 
 #[cfg(test)]
 mod tests {

@@ -212,7 +212,6 @@ const TRUNCATION_WARNING: &str = "this run may be truncated: a saved run ends wi
 
 impl ParsedRun {
     /// Whether [`Run::parse_checking_truncation`] found that the end of the text may be missing.
-    #[doc(hidden)]
     pub fn may_be_truncated(&self) -> bool {
         self.warning.as_ref().is_some_and(|warning| warning.starts_with(TRUNCATION_WARNING))
     }
@@ -586,5 +585,3 @@ fn validate_header_line(line: &str) -> Result<(), ParseRunErrorKind> {
         Err(ParseRunErrorKind::Format(truncate_for_error(format)))
     }
 }
-
-crate::deprecated::aliases!(text_format);

@@ -11,13 +11,9 @@
 //!
 #![doc = include_str!("example.md")]
 
-#[rustfmt::skip]
-mod deprecated;
 pub mod index;
 pub mod placement;
 pub mod store;
 
 /// The source code of this crate's labs, for the app's code viewer.
 pub static SOURCE_FILES: &[sim::rules::LabSource] = sim::rules::lab_sources!();
-
-crate::deprecated::aliases!(crate);

@@ -24,13 +24,6 @@ fn outage(played: &FinishedRun, from: Time) -> Span {
     times.windows(2).map(|pair| pair[1].since(pair[0])).max().unwrap()
 }
 
-/// Compiles only while the paths of the first release work. They are hidden, so the API listing does not have them.
-#[allow(unused_imports, deprecated, reason = "importing is the test")]
-mod first_release {
-    use sharding::index::{fact as _, invariants as _, message::Ordered, monitor as _, settings as _};
-    use sharding::store::{fact::Named, invariants as _, message::Order, monitor::Watch, settings::Load};
-}
-
 #[test]
 fn every_lab_has_conformance_tests() {
     tests::assert_every_lab_is_tested(sharding::SOURCE_FILES.len());

@@ -4,27 +4,23 @@
 //! Potholes. Some results end up in traces, so a change here can change trace hashes.
 
 /// The first `count` characters.
-#[doc(hidden)]
 pub fn prefix(text: &str, count: usize) -> &str {
     text.char_indices().nth(count).map_or(text, |(end, _)| &text[..end])
 }
 
 /// The first `count` characters, followed by an ellipsis if there are more.
-#[doc(hidden)]
 pub fn after(text: &str, count: usize) -> String {
     let start = prefix(text, count);
     [start, if start.len() < text.len() { "…" } else { "" }].concat()
 }
 
 /// Like [`after`], but the ellipsis counts towards `width`.
-#[doc(hidden)]
 pub fn to_fit(text: &str, width: usize) -> String {
     let fits = prefix(text, width).len() == text.len();
     if fits { text.to_owned() } else { after(text, width.saturating_sub(1)) }
 }
 
 /// Keeps `count` characters, half from each end, and puts `gap` in place of the rest.
-#[doc(hidden)]
 pub fn middle(text: &str, count: usize, gap: &str) -> String {
     let length = text.chars().count();
     if length <= count {

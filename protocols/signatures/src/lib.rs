@@ -6,7 +6,6 @@
 use ml_dsa::{Keypair, MlDsa44, Signature, SigningKey};
 
 /// An ML-DSA-44 signing key and its verifying key.
-#[doc(hidden)]
 pub struct MlDsaKeyPair(SigningKey<MlDsa44>);
 
 impl MlDsaKeyPair {

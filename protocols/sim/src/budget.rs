@@ -40,7 +40,6 @@ impl ResourceBudget {
 
 /// The state of a budget at one moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BudgetBalance {
     /// The amount of the resource that can be spent now.
     pub available: u64,

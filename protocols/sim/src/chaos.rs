@@ -170,7 +170,6 @@ pub fn plan_faults(
 
 /// Generates the commands of one random fault of `class` that starts at `at`. There are none for a class that is limited to nodes
 /// chosen for the whole run, such as Byzantine faults.
-#[doc(hidden)]
 pub fn plan_one_fault(
     class: &FaultClass,
     targets: &ChaosTargets,
@@ -564,5 +563,3 @@ impl<'a> FaultGenerator<'a> {
         self.schedule(at, command);
     }
 }
-
-crate::deprecated::aliases!(chaos);

@@ -142,8 +142,6 @@ impl<T: Clone + Serialize> Serialize for ChunkedVec<T> {
     }
 }
 
-crate::deprecated::aliases!(chunked_vec);
-
 #[cfg(test)]
 mod tests {
     use super::*;

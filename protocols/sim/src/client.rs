@@ -28,7 +28,6 @@ const MAX_QUEUED_REQUESTS: usize = 100;
 struct Sending(ActorId);
 
 /// The annotation that [`Context::describe_response`] records.
-#[doc(hidden)]
 pub struct ResponseNote {
     pub operation: OperationId,
     pub text: String,
@@ -102,7 +101,6 @@ pub trait Requests: Clone + Debug + Serialize + Send + Sync + 'static {
     fn read(verb: &str, args: &[Arc<str>]) -> Result<Self::Request, String>;
 
     /// Like [`Requests::read`], for requests that depend on the settings.
-    #[doc(hidden)]
     fn read_under(
         _settings: &<Self::Protocol as Protocol>::Settings,
         verb: &str,
@@ -198,7 +196,6 @@ impl<M: Requests> Client<M> {
     }
 
     /// The requests in the queue, in the order in which the client will send them.
-    #[doc(hidden)]
     pub fn queued_requests(&self) -> impl Iterator<Item = &M::Request> {
         self.queued_requests.iter()
     }
@@ -236,7 +233,7 @@ impl<M: Requests> Client<M> {
     }
 
     /// Handles an event. Timers other than [`Requests::TIMERS`] are ignored.
-    pub fn handle_event(&mut self, event: Event<M::Protocol>, context: &mut Context<'_, M::Protocol>) {
+    pub fn handle(&mut self, event: Event<M::Protocol>, context: &mut Context<'_, M::Protocol>) {
         match event {
             Event::Message { from, message } => M::on_message(self, from, message, context),
             Event::Timer(timer) if timer == M::TIMERS.think => {
@@ -329,7 +326,6 @@ impl<M: Requests> Client<M> {
     // --- responses ---
 
     /// Gives the request in progress the next sequence number, so that any response to its earlier copies is ignored.
-    #[doc(hidden)]
     pub fn renumber_outstanding_request(&mut self) {
         if let Some(open) = &mut self.outstanding_request {
             self.last_request_number += 1;
@@ -498,8 +494,6 @@ impl UniqueValueGenerator {
         unique_value(self.next_number(client, client_count))
     }
 }
-
-crate::deprecated::aliases!(client);
 
 #[cfg(test)]
 mod tests {

@@ -82,12 +82,6 @@ impl Clock {
         Time(self.monotonic_time(now).on_wall_clock().0.saturating_add_signed(offset))
     }
 
-    /// Reads the wall clock at true time `now`, counting from the start of the run.
-    #[deprecated(note = "use `wall_clock`, which does not stop at zero when the clock is set back")]
-    pub fn wall_time(&self, now: Time) -> Time {
-        self.wall_clock(now).to_virtual()
-    }
-
     /// Returns the wall clock minus true time, in nanoseconds.
     pub fn wall_error_nanos(&self, now: Time) -> i64 {
         let error = self.wall_clock(now).signed_nanos() - i128::from(now.0);
@@ -129,8 +123,6 @@ impl Clock {
 fn saturate_to_u64(nanos: i128) -> u64 {
     u64::try_from(nanos).unwrap_or(if nanos < 0 { 0 } else { u64::MAX })
 }
-
-crate::deprecated::aliases!(clock);
 
 #[cfg(test)]
 mod tests {

@@ -2,11 +2,9 @@
 //!
 //! [`tokenize`] is a simple tokeniser for C-like syntax. It is used for highlighting and for finding the names in a program.
 
-#[doc(hidden)]
 pub mod files;
 mod language;
 
-#[doc(hidden)]
 pub use language::{Language, without_markdown_fence};
 use std::any::Any;
 use std::fmt;
@@ -54,7 +52,6 @@ pub struct ProgramError {
 
 impl ProgramError {
     /// The error as it is displayed, with the name of the file if `program` has several.
-    #[doc(hidden)]
     pub fn describe_in(&self, program: &str) -> String {
         format!("{}: {}", files::locate(program, self.line), self.text)
     }
@@ -142,7 +139,6 @@ impl fmt::Debug for ProgramSource {
 
 /// The names of the timers that a learner's program sets, as found by scanning its source text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ProgramTimers {
     /// The distinct timer names that appear in the program as string literals.
     pub literal_timer_names: Vec<String>,
@@ -199,8 +195,6 @@ pub enum TokenKind {
 
 /// A program that dodges a task instead of solving it.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
-#[doc(hidden)]
 pub struct TrivialProgram {
     /// Completes “a program that …”, as in `never responds`.
     pub what: &'static str,
@@ -280,8 +274,6 @@ pub fn identifier_like_words(text: &str) -> impl Iterator<Item = &str> {
         (1..=24).contains(&word.len()) && word.chars().all(|c| c.is_alphanumeric() || "_-?!".contains(c))
     })
 }
-
-crate::deprecated::aliases!(code);
 
 #[cfg(test)]
 mod tests {

@@ -8,7 +8,6 @@ pub type NodeComparator<Actor> = fn(&Actor, &Actor) -> Vec<(u64, FieldComparison
 
 /// How a field of one node compares with the same field of another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FieldComparison {
     /// The two values are the same.
     Equal,

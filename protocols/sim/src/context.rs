@@ -38,7 +38,6 @@ pub struct Context<'a, P: Protocol> {
 
 impl<'a, P: Protocol> Context<'a, P> {
     /// Like [`Context::settings`], but leaves the context free for other calls.
-    #[doc(hidden)]
     pub fn event_settings(&self) -> &'a P::Settings {
         self.settings
     }
@@ -114,7 +113,6 @@ impl<P: Protocol> Context<'_, P> {
     /// context.more_potholes::<Unlisted>();
     /// # }
     /// ```
-    #[doc(hidden)]
     pub fn more_potholes<More: MorePotholes>(&self) -> More {
         More::of(self.parameters)
     }
@@ -130,45 +128,33 @@ impl<P: Protocol> Context<'_, P> {
         self.kernel.wall_clock(self.actor_index)
     }
 
-    /// Reads this actor's wall clock, counting from the start of the run.
-    #[deprecated(note = "use `wall_clock`, which does not stop at zero when the clock is set back")]
-    pub fn wall_time(&self) -> Time {
-        self.wall_clock().to_virtual()
-    }
-
     /// The run's coverage, in which an interpreter records what the program does.
-    #[doc(hidden)]
     pub fn coverage_mut(&mut self) -> &mut Coverage {
         &mut self.kernel.coverage
     }
 
     /// The ID of the event that is being handled. A real node could not know it.
-    #[doc(hidden)]
     pub fn current_event(&self) -> EventId {
         self.current_event
     }
 
     /// Takes the debugger's probe, if this is a replay that has one. The handler must [put it back](Self::restore_probe), and
     /// nothing that affects the run may depend on it.
-    #[doc(hidden)]
     #[inline]
     pub fn take_probe(&mut self) -> Option<Box<crate::debug::Probe>> {
         self.kernel.probe.get().take()
     }
 
-    #[doc(hidden)]
     pub fn restore_probe(&mut self, probe: Box<crate::debug::Probe>) {
         *self.kernel.probe.get() = Some(probe);
     }
 
     /// Whether the run is in [move mode](crate::moves).
-    #[doc(hidden)]
     pub fn is_taking_moves(&self) -> bool {
         self.kernel.move_mode.is_some()
     }
 
     /// Whether the move is made [in isolation](crate::world::isolation), where clocks and random numbers mean nothing.
-    #[doc(hidden)]
     pub fn is_isolated(&self) -> bool {
         self.kernel.move_mode.as_ref().is_some_and(|mode| mode.is_isolated)
     }
@@ -302,7 +288,6 @@ impl<P: Protocol> Context<'_, P> {
     }
 
     /// Attaches typed data to this event, outside the trace hash. Use it for data that a released fact has no field for.
-    #[doc(hidden)]
     pub fn annotate(&mut self, value: impl std::any::Any + Send + Sync) {
         if let Some(trace) = self.recorder.trace.as_deref_mut() {
             trace.facts.annotations.push((self.current_event, std::sync::Arc::new(value)));
@@ -311,7 +296,6 @@ impl<P: Protocol> Context<'_, P> {
 
     /// Records, outside the trace hash, what the response that this client is handling says about `operation`. Use it where the
     /// operation's output does not tell: for an empty result, the reason for a failure, or a refusal that the client will retry.
-    #[doc(hidden)]
     pub fn describe_response(&mut self, operation: OperationId, text: impl std::fmt::Display) {
         if self.recorder.trace.is_some() {
             self.annotate(crate::client::ResponseNote { operation, text: text.to_string() });
@@ -320,7 +304,6 @@ impl<P: Protocol> Context<'_, P> {
 
     /// Records that the user's command, which this handler accepts, is incomplete until `goal` is [settled](Self::settle_goals).
     /// `missing` says what is true until then, such as `n2 has not become the leader`.
-    #[doc(hidden)]
     pub fn await_goal(&mut self, goal: impl std::any::Any + Send + Sync, missing: String) {
         let me = self.me();
         if let Some(trace) = self.recorder.trace.as_deref_mut() {
@@ -330,7 +313,6 @@ impl<P: Protocol> Context<'_, P> {
 
     /// Ends each open goal of type `G`, whichever actor set it, for which `judge` returns an outcome. It is given the newest goal
     /// first. It is not called in a replay, so it must not change the actor.
-    #[doc(hidden)]
     pub fn settle_goals<G: std::any::Any>(&mut self, judge: impl FnMut(&G) -> Option<GoalOutcome>) {
         if let Some(trace) = self.recorder.trace.as_deref_mut() {
             trace.facts.goals.settle(self.current_event, self.kernel.now(), judge);
@@ -338,7 +320,6 @@ impl<P: Protocol> Context<'_, P> {
     }
 
     /// Reports that the user's command has no effect. Unlike a `declined` fact, this is outside the trace hash.
-    #[doc(hidden)]
     pub fn refuse_command(&mut self, reason: &str) {
         struct Acceptance;
         self.await_goal(Acceptance, String::new());
@@ -381,7 +362,6 @@ impl<P: Protocol> Context<'_, P> {
     }
 
     /// Records the whole of what a line of a learner's program printed. `text` is called only if the debugger has asked for it.
-    #[doc(hidden)]
     pub fn record_output(&mut self, line: u32, text: impl FnOnce() -> String) {
         let (actor, event) = (self.me(), self.current_event);
         if let Some(output) = &mut self.kernel.output {
@@ -420,7 +400,6 @@ impl<P: Protocol> Context<'_, P> {
     }
 
     /// Like [`Self::abort_with_program_error`], for a program that may have several files. `location` is where the error's line is.
-    #[doc(hidden)]
     pub fn abort_at(&mut self, location: files::Location<'_>, error: ProgramError) {
         if self.abort_reason.is_none() {
             let reason = format!("{location}: {}", error.text).into();
@@ -435,7 +414,6 @@ impl<P: Protocol> Context<'_, P> {
     }
 
     /// Like [`Context::halt_run`], for an error in the lab's own code.
-    #[doc(hidden)]
     pub fn halt_for(&mut self, error: crate::lab::LabError) {
         self.kernel.halt_for(error, self.current_event, &mut self.recorder);
     }
@@ -517,7 +495,6 @@ impl<P: Protocol> Context<'_, P> {
 
     /// How often `actor` has started. No real node knows this about another, so it is only for modelling the layers beneath a
     /// protocol, such as connections.
-    #[doc(hidden)]
     pub fn start_count(&self, actor: ActorId) -> u32 {
         self.kernel.actor_index_of(actor).map_or(0, |index| self.kernel.actor(index).boot_count)
     }
@@ -553,5 +530,3 @@ fn push_rule_firing(
         notes.push(DecisionNote { event, at, actor, text });
     }
 }
-
-crate::deprecated::aliases!(context);

@@ -309,8 +309,6 @@ fixed_shape!(
     SerializeStructVariant::serialize_field(&'static str)
 );
 
-crate::deprecated::aliases!(digest);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -45,7 +45,6 @@ impl<'a> FactRecord<'a> {
     }
 
     /// What the fact is about, apart from its actor.
-    #[doc(hidden)]
     pub fn subjects(&self) -> Vec<Subject> {
         match self.values.storage {
             FactContentsRef::ProtocolFact(column, index) => column.fact_subjects_at(index),
@@ -54,7 +53,6 @@ impl<'a> FactRecord<'a> {
     }
 
     /// Whether the kernel reported this fact, and not the protocol.
-    #[doc(hidden)]
     pub fn is_from_kernel(&self) -> bool {
         matches!(self.values.storage, FactContentsRef::KernelSentence(_))
     }
@@ -84,7 +82,6 @@ pub struct LazyFactDescription<'a> {
 
 /// An [annotation](crate::Context::annotate) that replaces the sentence of its event's facts of one kind. It is for a released fact
 /// whose fields do not say enough.
-#[doc(hidden)]
 pub struct FactSentence {
     pub fact_name: &'static str,
     pub sentence: String,
@@ -233,7 +230,6 @@ impl FactLog {
     }
 
     /// Passes every sentence of the protocol's through `rewording` from now on. Tests use it to show that nothing depends on them.
-    #[doc(hidden)]
     pub fn reword(&mut self, rewording: fn(String) -> String) {
         self.rewording = Some(rewording);
     }
@@ -445,8 +441,6 @@ impl<F: Fact> FactColumn for TypedFactColumn<F> {
         self
     }
 }
-
-crate::deprecated::aliases!(facts);
 
 #[cfg(test)]
 mod tests {

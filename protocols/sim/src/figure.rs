@@ -195,5 +195,3 @@ pub enum Statistic {
     /// A percentile, in hundredths of a percent: 5,000 is the median and 9,900 is the 99th percentile.
     Percentile(u16),
 }
-
-crate::deprecated::aliases!(figure);

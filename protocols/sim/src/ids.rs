@@ -133,8 +133,6 @@ pub(crate) fn widen_id_to_u64(number: u32) -> u64 {
     if number == u32::MAX { u64::MAX } else { number.into() }
 }
 
-crate::deprecated::aliases!(ids);
-
 #[cfg(test)]
 mod tests {
     use super::*;

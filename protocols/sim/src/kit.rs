@@ -6,9 +6,6 @@
 pub mod inspector;
 pub mod monitor;
 pub mod open_loop;
-#[deprecated(note = "no longer developed; copy this module into your lab")]
-#[allow(deprecated, reason = "the module uses its own items")]
-pub mod replicated_log;
 pub(crate) mod routing;
 
 use crate::context::Context;
@@ -299,5 +296,3 @@ pub fn percentile_ms(sorted_nanos: &[u64], per_mille: usize) -> f64 {
     let place = (sorted_nanos.len() * per_mille).div_ceil(1_000).saturating_sub(1);
     sorted_nanos.get(place).map_or(f64::NAN, |nanos| *nanos as f64 / 1e6)
 }
-
-crate::deprecated::aliases!(kit);

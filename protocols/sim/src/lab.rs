@@ -5,7 +5,6 @@ mod error;
 pub(crate) mod info;
 pub(crate) mod pothole;
 
-#[doc(hidden)]
 pub use error::LabError;
 pub use info::{
     ClusterLayout, CommandSpec, FaultClass, GuaranteeClaim, Invariant, InvariantMode, LabDescription,
@@ -119,7 +118,6 @@ pub trait Running: Send {
     /// in the new list.
     fn set_commands(&mut self, commands: Arc<[TimedCommand]>);
     /// Adds commands to the run. They must not be scheduled in the past, and they may not appear in [`Running::setup`].
-    #[doc(hidden)]
     fn add_commands(&mut self, added: &[TimedCommand]) {
         let mut commands = [&self.setup().commands, added].concat();
         TimedCommand::sort(&mut commands);
@@ -152,61 +150,49 @@ pub trait Running: Send {
         None
     }
     /// The state of the program on a running node; see [`Protocol::program_state`].
-    #[doc(hidden)]
     fn program_state(&self, _node: ActorId) -> Option<String> {
         None
     }
     /// A running actor's state, whose type only its lab knows.
-    #[doc(hidden)]
     fn actor_state(&self, _actor: ActorId) -> Option<&dyn std::any::Any> {
         None
     }
     /// What is durable on an actor's disk, whose type only its lab knows.
-    #[doc(hidden)]
     fn durable_state(&self, _actor: ActorId) -> Option<&dyn std::any::Any> {
         None
     }
     /// A message that has not been handled or lost yet, whose type only its lab knows.
-    #[doc(hidden)]
     fn message_in_flight(&self, _message: MessageId) -> Option<&dyn std::any::Any> {
         None
     }
     /// See [`Protocol::compile_expression`].
-    #[doc(hidden)]
     fn compile_expression(&self, _source: &str) -> Option<crate::debug::CompiledExpression> {
         None
     }
     /// See [`Protocol::debuggee`].
-    #[doc(hidden)]
     fn debuggee(&self, _node: ActorId) -> Option<Box<dyn crate::debug::Debuggee>> {
         None
     }
     /// Installs a probe for the events to come, or removes it. Returns the previous one. A fork has none.
-    #[doc(hidden)]
     fn replace_probe(&mut self, probe: Option<Box<crate::debug::Probe>>) -> Option<Box<crate::debug::Probe>> {
         probe
     }
     /// The call by which a learner's program sent a message that is still in flight.
-    #[doc(hidden)]
     fn send_call(&self, _message: MessageId) -> Option<crate::debug::SendCall> {
         None
     }
     /// Writes a value as it is now, or nothing if it does not exist.
-    #[doc(hidden)]
     fn write_value(&self, _root: crate::debug::Root, _writer: &mut crate::debug::TreeWriter<'_>) {}
     /// A number that changes whenever a handler may have changed the value, or `None` if there is no such count. It says nothing
     /// about crashes, restarts and commands.
-    #[doc(hidden)]
     fn value_version(&self, _root: crate::debug::Root) -> Option<u64> {
         None
     }
     /// What the latest advance cost on top of its number of events, in units of a typical event.
-    #[doc(hidden)]
     fn extra_cost(&self) -> u64 {
         0
     }
     /// Advances like [`Running::advance`] without recording a trace, and returns what the nodes' programs print.
-    #[doc(hidden)]
     fn advance_collecting_output(
         &mut self,
         until: RunPosition,
@@ -216,82 +202,67 @@ pub trait Running: Send {
         Vec::new()
     }
     /// See [`Protocol::sketch`].
-    #[doc(hidden)]
     fn sketch(&self, _node: ActorId) -> Option<crate::search_support::StateSketch> {
         None
     }
     /// What the run has exercised so far.
-    #[doc(hidden)]
     fn coverage(&self) -> &Coverage {
         static NOTHING: std::sync::LazyLock<Coverage> = std::sync::LazyLock::new(Coverage::default);
         &NOTHING
     }
     /// See [`Protocol::lines_never_reached`].
-    #[doc(hidden)]
     fn lines_never_reached(&self, _reached: &[bool]) -> Option<Vec<u32>> {
         None
     }
     /// One actor's part of the cluster's view, which is much cheaper to make than the whole. It is never marked as stale.
-    #[doc(hidden)]
     fn actor_view(&self, _actor: ActorId) -> Option<crate::view::ActorView> {
         None
     }
     /// The contents of the messages in flight whose IDs are `first` or higher.
-    #[doc(hidden)]
     fn messages_since(&self, _first: MessageId) -> Vec<crate::subject::MessageContents> {
         Vec::new()
     }
     /// A copy in which a setting has just changed, without an event for that. `None` if the setting cannot change now.
-    #[doc(hidden)]
     fn fork_with_setting(&self, _id: &str, _value: &str) -> Option<Box<dyn Running>> {
         None
     }
     /// A hash of everything that an event at `actor` can affect: the trace hash, its state, disk and timers, and the messages in
     /// flight.
-    #[doc(hidden)]
     fn effect_digest(&self, _actor: ActorId) -> u64 {
         self.state_digest()
     }
     /// See [`Protocol::interruptible_sends`].
-    #[doc(hidden)]
     fn interruptible_sends(&self, _node: ActorId) -> u32 {
         0
     }
     /// Whether the lab's assumptions would make `command` have no effect now.
-    #[doc(hidden)]
     fn refuses(&self, _command: &Command) -> bool {
         false
     }
     /// Whether the run is in [move mode](crate::moves).
-    #[doc(hidden)]
     fn is_taking_moves(&self) -> bool {
         false
     }
     /// What the next move can choose from, or `None` outside move mode.
-    #[doc(hidden)]
     fn waiting(&self) -> Option<crate::moves::Waiting> {
         None
     }
     /// When `command` would happen as the next move, or `None` outside move mode.
-    #[doc(hidden)]
     fn position_for_move(&self, _command: &Command) -> Option<RunPosition> {
         None
     }
     /// See [`Protocol::every_order`].
-    #[doc(hidden)]
     fn every_order(&self, _task: crate::every_order::Task) -> Option<crate::every_order::Started> {
         None
     }
 
     /// The size of all the messages that `actor` has sent to nodes so far, whether or not they arrived.
-    #[doc(hidden)]
     fn bytes_sent(&self, _actor: ActorId) -> u64 {
         0
     }
     /// The status of each invariant so far, in the order of [`Lab::invariants`].
     fn standings(&self) -> &[InvariantStatus];
     /// See [`crate::Monitor::doubts`].
-    #[doc(hidden)]
     fn doubts(&self) -> Vec<crate::protocol::Doubt> {
         Vec::new()
     }
@@ -342,7 +313,6 @@ pub trait Lab: Sync + Send {
         None
     }
     /// Other facts that also set a plotted fact's value, such as a restart that empties a log. Each comes with the index of that value.
-    #[doc(hidden)]
     fn other_plot_sources(&self, _quantity: PlottedQuantity) -> &'static [(&'static str, u8)] {
         &[]
     }
@@ -368,7 +338,6 @@ pub trait Lab: Sync + Send {
     /// The guarantees that the lab offers with these parameters.
     fn claims(&self, parameters: &Parameters) -> Vec<GuaranteeClaim>;
     /// The inequalities between settings that must hold for the lab to claim `guarantee`. They explain a missing claim.
-    #[doc(hidden)]
     fn relations(&self, _parameters: &Parameters, _guarantee: &str) -> Vec<crate::relation::Relation> {
         Vec::new()
     }
@@ -453,28 +422,23 @@ pub trait Lab: Sync + Send {
         Vec::new()
     }
     /// Programs that dodge the task; see [`Protocol::trivial_programs`].
-    #[doc(hidden)]
     fn trivial_programs(&self, _parameters: &Parameters) -> Vec<crate::code::TrivialProgram> {
         Vec::new()
     }
     /// See [`Protocol::default_scope`].
-    #[doc(hidden)]
     fn default_scope(&self, _parameters: &Parameters) -> Option<String> {
         None
     }
 
     /// The text that defines this lab, if an assignment brought it. It travels with every run of the lab.
-    #[doc(hidden)]
     fn definition(&self) -> Option<&'static str> {
         None
     }
     /// The lab that `text` defines, or what is wrong with the text. `None` if this lab takes no definition.
-    #[doc(hidden)]
     fn with_definition(&self, _text: &str) -> Option<Result<&'static dyn Lab, String>> {
         None
     }
     /// See [`Protocol::load_limits`].
-    #[doc(hidden)]
     fn load_limits(&self, _parameters: &Parameters) -> crate::search_support::LoadLimits {
         crate::search_support::LoadLimits::default()
     }
@@ -680,5 +644,3 @@ impl<P: Protocol> Lab for ProtocolLab<P> {
         crate::command::validate_command_in_run::<P>(command, parameters, run_commands)
     }
 }
-
-crate::deprecated::aliases!(lab);

@@ -95,14 +95,9 @@
 //! | [`digest`], [`random`] | the trace hash; random values derived from keys |
 //! | [`chunked_vec`], [`paged_vec`] | growable lists: one whose clones share their contents, and one that never moves its items |
 
-#![warn(missing_docs)]
-
 extern crate self as sim;
 
-#[rustfmt::skip]
-mod deprecated;
 pub mod budget;
-#[doc(hidden)]
 pub mod cases;
 pub mod chaos;
 pub mod chunked_vec;
@@ -112,24 +107,19 @@ pub mod code;
 pub mod command;
 pub mod compare;
 pub mod context;
-#[doc(hidden)]
 pub mod coverage;
-#[doc(hidden)]
 pub mod debug;
 pub mod digest;
 pub mod disk;
 mod english;
-#[doc(hidden)]
 pub mod every_order;
 pub mod facts;
 pub mod figure;
-#[doc(hidden)]
 pub mod groups;
 pub mod ids;
 pub(crate) mod kernel;
 pub mod kit;
 pub mod lab;
-#[doc(hidden)]
 pub mod moves;
 pub mod names;
 pub mod network;
@@ -139,15 +129,12 @@ pub mod parameter;
 pub mod prelude;
 pub mod protocol;
 pub mod random;
-#[doc(hidden)]
 pub mod relation;
 pub mod roster;
 pub mod rules;
-#[doc(hidden)]
 pub mod search_support;
 pub mod sites;
 mod spelling;
-#[doc(hidden)]
 pub mod subject;
 pub mod time;
 pub mod timeline_data;
@@ -160,8 +147,6 @@ pub use chunked_vec::ChunkedVec;
 pub use code::{ProgramError, ProgramSource};
 pub use command::{Command, TimedCommand};
 pub use context::Context;
-#[doc(hidden)]
-pub use derive::renamed;
 pub use derive::{
     Actor, Choice, Display, Fact, Invariants, Measures, Message, Potholes, Settings, Timer, ToValue, protocol,
 };
@@ -175,5 +160,3 @@ pub use timeline_data::TimelineData;
 pub use trace::{Trace, TraceRecorder};
 pub use view::ClusterView;
 pub use world::World;
-
-crate::deprecated::aliases!(crate);

@@ -145,5 +145,3 @@ impl Network {
         if from.is_client() || to.is_client() { &self.clients } else { &self.nodes }
     }
 }
-
-crate::deprecated::aliases!(network);

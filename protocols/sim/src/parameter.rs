@@ -398,7 +398,6 @@ impl Parameters {
     }
 
     /// Like [`Parameters::get_switch`], but fast enough for a handler: it searches from the end, where the newest potholes are.
-    #[doc(hidden)]
     #[inline]
     pub fn is_pothole_on(&self, id: &str) -> bool {
         let index = self.specs.iter().rposition(|spec| spec.id == id);
@@ -439,7 +438,6 @@ impl Parameters {
 }
 
 /// The potholes that a lab gained after its release. `#[derive(Potholes)]` implements this for the struct that `#[more(..)]` names.
-#[doc(hidden)]
 #[diagnostic::on_unimplemented(note = "add `#[more({Self})]` to the lab's `Potholes` struct")]
 pub trait MorePotholes {
     /// Reads which potholes are switched on.
@@ -461,8 +459,6 @@ impl fmt::Debug for Parameters {
         f.write_str(&self.non_default_assignments().join(" "))
     }
 }
-
-crate::deprecated::aliases!(parameter);
 
 #[cfg(test)]
 mod tests {

@@ -8,7 +8,6 @@ pub(crate) mod storage;
 pub use crate::lab::info::ActorCounts;
 pub use crate::trace::DecisionNote;
 pub use data::{Fact, FactValues, Message, Timer};
-#[doc(hidden)]
 pub use monitor::Doubt;
 pub use monitor::{Monitor, MonitorEvent, MonitorReport, Place};
 
@@ -147,7 +146,6 @@ pub(crate) fn display_names_under<P: Protocol>(parameters: &Parameters) -> Displ
 }
 
 /// The metadata of a further lab that runs a protocol.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
 pub struct Variant {
     /// Replaces [`Protocol::NAMES`].
@@ -239,7 +237,6 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// The guarantees that the lab offers with these parameters, and the faults that each tolerates.
     fn claims(parameters: &Parameters) -> Vec<GuaranteeClaim>;
     /// The inequalities between settings that must hold for the lab to claim `guarantee`. They explain a missing claim.
-    #[doc(hidden)]
     fn relations(_parameters: &Parameters, _guarantee: &str) -> Vec<crate::relation::Relation> {
         Vec::new()
     }
@@ -301,7 +298,6 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         None
     }
     /// The inverse of [`Protocol::find_program_timer`].
-    #[doc(hidden)]
     fn program_timer_name(_actor: &Self::Actor, _timer: Self::Timer) -> Option<std::sync::Arc<str>> {
         None
     }
@@ -311,7 +307,6 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     }
 
     /// The metadata of the lab that `parameters` belong to, if that is not the protocol's own lab.
-    #[doc(hidden)]
     fn variant(_parameters: &Parameters) -> Option<Variant> {
         None
     }
@@ -456,39 +451,33 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
 
     /// Programs that dodge the task, if the nodes run a [program](Protocol::code). The first should do nothing at all: it is the
     /// starter program of an assignment that gives none.
-    #[doc(hidden)]
     fn trivial_programs(_settings: &Self::Settings) -> Vec<crate::code::TrivialProgram> {
         Vec::new()
     }
 
     /// How far a search may vary the load.
-    #[doc(hidden)]
     fn load_limits(_settings: &Self::Settings) -> crate::search_support::LoadLimits {
         crate::search_support::LoadLimits::default()
     }
 
     /// A summary of a node's state for the search, which uses it in place of [`Protocol::NODE_COMPARATOR`].
-    #[doc(hidden)]
     fn sketch(_actor: &Self::Actor) -> Option<crate::search_support::StateSketch> {
         None
     }
 
     /// The lines of the nodes' program that have code but have not run, in order, given the instructions that have. `None` if the
     /// nodes run no interpreted program.
-    #[doc(hidden)]
     fn lines_never_reached(_settings: &Self::Settings, _reached: &[bool]) -> Option<Vec<u32>> {
         None
     }
 
     /// How many of the last messages that a node sent in its latest event a crash could have prevented, because nothing that
     /// outlives the node came after them.
-    #[doc(hidden)]
     fn interruptible_sends(_actor: &Self::Actor) -> u32 {
         0
     }
 
     /// Compiles an expression in the language of the learner's program, or returns `None` if that language cannot be evaluated.
-    #[doc(hidden)]
     fn compile_expression(
         _settings: &Self::Settings,
         _source: &str,
@@ -498,7 +487,6 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
 
     /// A copy of a node between events, for the debugger, or `None` unless the nodes run a Python program. `actor` is `None` while
     /// the node is down.
-    #[doc(hidden)]
     fn debuggee(
         _settings: &Self::Settings,
         _actor: Option<&Self::Actor>,
@@ -508,17 +496,14 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     }
 
     /// Lets an actor that keeps several deadlines behind one timer set a timer for each, when the run enters move mode.
-    #[doc(hidden)]
     fn begin_moves(_actor: &mut Self::Actor, _context: &mut crate::Context<'_, Self>) {}
 
     /// The text of a small [`Scope`](crate::every_order::Scope), or `None` if the lab cannot check every order with these settings.
-    #[doc(hidden)]
     fn default_scope(_parameters: &Parameters) -> Option<String> {
         None
     }
 
     /// Starts to check every order of moves from `world`, or returns `None` if the lab cannot.
-    #[doc(hidden)]
     fn every_order(
         _world: &crate::world::World<Self>,
         _task: crate::every_order::Task,
@@ -527,25 +512,21 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     }
 
     /// The state of the learner's program on an actor, as a JSON object, or `None` if the actor runs none.
-    #[doc(hidden)]
     fn program_state(_actor: &Self::Actor) -> Option<String> {
         None
     }
 
     /// Describes an actor's state to the debugger.
-    #[doc(hidden)]
     fn write_state(actor: &Self::Actor, writer: &mut crate::debug::TreeWriter<'_>) {
         writer.serialize(actor);
     }
 
     /// Describes a disk's contents to the debugger.
-    #[doc(hidden)]
     fn write_disk(durable: &Self::Durable, writer: &mut crate::debug::TreeWriter<'_>) {
         writer.serialize(durable);
     }
 
     /// A number that changes whenever a handler may have changed what [`Protocol::write_state`] writes, if the actor keeps one.
-    #[doc(hidden)]
     fn state_version(_actor: &Self::Actor) -> Option<u64> {
         None
     }
@@ -598,7 +579,6 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     }
 
     /// Other facts that also set a plotted fact's value, such as a restart that empties a log. Each comes with the index of that value.
-    #[doc(hidden)]
     fn other_plot_sources(_quantity: PlottedQuantity) -> &'static [(&'static str, u8)] {
         &[]
     }
@@ -627,5 +607,3 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         Vec::new()
     }
 }
-
-crate::deprecated::aliases!(protocol);

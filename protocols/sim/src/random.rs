@@ -167,8 +167,6 @@ impl TryRng for KeyedRng {
     }
 }
 
-crate::deprecated::aliases!(random);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -9,7 +9,6 @@ use crate::ids::ActorId;
 
 /// The icon for a kind of actor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum ActorIcon {
     /// A server or replica with no more specific purpose.
     Server,

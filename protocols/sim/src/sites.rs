@@ -20,14 +20,12 @@ pub struct Sites {
 
 impl Sites {
     /// Adds the cluster's groups, which are independent of its sites.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_groups(self, groups: Groups) -> Self {
         Self { groups, ..self }
     }
 
     /// The cluster's groups.
-    #[doc(hidden)]
     pub fn groups(&self) -> &Groups {
         &self.groups
     }
@@ -280,8 +278,6 @@ fn with_link_selector(command: &Command, links: LinkSelector) -> Command {
         _ => Command::Release(links),
     }
 }
-
-crate::deprecated::aliases!(sites);
 
 #[cfg(test)]
 mod tests {

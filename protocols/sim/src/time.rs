@@ -291,8 +291,6 @@ impl FromStr for RunPosition {
     }
 }
 
-crate::deprecated::aliases!(time);
-
 #[cfg(test)]
 mod tests {
     use super::*;

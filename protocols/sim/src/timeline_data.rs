@@ -471,7 +471,6 @@ impl OperationRecord {
     }
 
     /// The result in [`Self::result_label`], if it has one.
-    #[doc(hidden)]
     pub fn result_text(&self) -> Option<String> {
         let first = self.output.first().filter(|_| self.outcome == OperationOutcome::Ok)?;
         if self.function == "txn" {
@@ -515,13 +514,11 @@ pub struct ExecutedCommand {
 impl ExecutedCommand {
     /// The command that ran. This released type holds it in the syntax of a run file, and cannot gain a field.
     /// Returns `None` for a fault in an imported history, which may have any name.
-    #[doc(hidden)]
     pub fn command(&self) -> Option<Command> {
         parse_command(&self.text).ok()
     }
 
     /// Describes the command as a clause, such as "n2 crashes".
-    #[doc(hidden)]
     pub fn describe(&self, names: DisplayNames) -> String {
         self.command().map_or_else(|| self.text.to_string(), |command| names.describe_command(&command))
     }
@@ -608,8 +605,6 @@ impl TimelineData {
         }
     }
 }
-
-crate::deprecated::aliases!(timeline_data);
 
 #[cfg(test)]
 mod tests {

@@ -395,25 +395,21 @@ impl Trace {
     }
 
     /// What the monitor said that `violation` concerns; see [`MonitorReport::concerns`](crate::protocol::MonitorReport::concerns).
-    #[doc(hidden)]
     pub fn subjects_of(&self, violation: &Violation) -> &[crate::subject::Subject] {
         self.facts.violation_subjects.get(&violation.invariant).map_or(&[], Vec::as_slice)
     }
 
     /// The error in the lab's own code that stopped the run, if that was in one of the first `event_count` events.
-    #[doc(hidden)]
     pub fn lab_error(&self, event_count: EventId) -> Option<&crate::lab::LabError> {
         self.facts.lab_error.as_ref().filter(|(event, _)| *event < event_count).map(|(_, error)| error)
     }
 
     /// The value of type `T` that the handler of `event` passed to [`Context::annotate`](crate::Context::annotate).
-    #[doc(hidden)]
     pub fn annotation<T: 'static>(&self, event: EventId) -> Option<&T> {
         self.facts.annotation(event)
     }
 
     /// The [annotations](Self::annotation) of type `T` among `events`, in order.
-    #[doc(hidden)]
     pub fn annotations_in<T: 'static>(
         &self,
         events: std::ops::Range<EventId>,
@@ -520,8 +516,6 @@ impl<'a> TraceRecorder<'a> {
         Self { trace: None, notes: Some(notes) }
     }
 }
-
-crate::deprecated::aliases!(trace);
 
 #[cfg(test)]
 mod tests {

@@ -519,5 +519,3 @@ impl ClusterView {
         self.actors.iter().find(|actor| actor.id == id)
     }
 }
-
-crate::deprecated::aliases!(view);

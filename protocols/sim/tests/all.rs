@@ -17,8 +17,5 @@ mod kit;
 mod ordered;
 #[path = "protocol_macro/main.rs"]
 mod protocol_macro;
-#[allow(deprecated, reason = "this lab must stay as it was released")]
-mod released;
-mod renamed;
 #[path = "sketches/main.rs"]
 mod sketches;

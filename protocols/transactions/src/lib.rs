@@ -18,8 +18,6 @@
 //!
 #![doc = include_str!("example.md")]
 
-#[rustfmt::skip]
-mod deprecated;
 pub mod bank;
 mod collections;
 pub mod household;

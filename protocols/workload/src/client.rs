@@ -118,7 +118,6 @@ impl WorkloadClient {
     }
 
     /// Makes the client follow the request mix with this number. Mix 0 is the usual one.
-    #[doc(hidden)]
     pub fn with_mix(self, number: u32) -> Self {
         let Some(number) = number.checked_sub(1) else { return self };
         let (mix, options) = Mix::new(number, self.workload, self.client_index);
@@ -391,5 +390,3 @@ impl WorkloadClient {
         WorkloadRequest::poll_logs(&self.next_poll_offset_by_log)
     }
 }
-
-crate::deprecated::aliases!(client);

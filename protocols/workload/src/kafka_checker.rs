@@ -12,7 +12,6 @@ use crate::WorkloadRequest;
 
 /// The kinds of anomaly that a response in the `kafka` workload can reveal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum LogAnomaly {
     /// A poll returns a message that no client sent to that log.
     FabricatedMessage,
@@ -188,7 +187,6 @@ impl KafkaLogChecker {
     }
 
     /// When the commit that `listing` leaves out was acknowledged, if [`LogAnomaly::LostCommit`] applies to it.
-    #[doc(hidden)]
     pub fn time_of_lost_commit(
         &self,
         listing: &SuccessfulResponse<'_>,

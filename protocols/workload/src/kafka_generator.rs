@@ -82,7 +82,6 @@ impl KafkaGenerator {
 
     /// Like [`KafkaGenerator::new`], but with the default options one log grows longer than Maelstrom's do. Short logs hide bugs in
     /// paging and in discarding old messages.
-    #[doc(hidden)]
     pub fn with_one_long_log(options: WorkloadOptions) -> Self {
         let generator = Self::new(options);
         let is_default = options == WorkloadOptions::maelstrom_default_for(Workload::Kafka);
@@ -92,7 +91,6 @@ impl KafkaGenerator {
 
     /// Gives the generator to client number `index` out of `count`, for clients that cannot share state. They agree on the logs in
     /// use by calling [`KafkaGenerator::advance_to`].
-    #[doc(hidden)]
     #[must_use]
     pub fn owned_by(self, index: u16, count: u16) -> Self {
         Self {
@@ -102,7 +100,6 @@ impl KafkaGenerator {
     }
 
     /// Retires the logs that would be full, on average, after this many operations by all clients.
-    #[doc(hidden)]
     pub fn advance_to(&mut self, operations: u64) {
         let (log_count, mut sends) = (self.active_logs.len() as u64, operations / 2);
         for (first_key, log) in (0..log_count).rev().zip(&mut self.active_logs) {

@@ -38,8 +38,6 @@
 //! a separate object, keyed by itself. The protocol is Maelstrom's (`doc/protocol.md` and `doc/workloads.md` in
 //! github.com/jepsen-io/maelstrom).
 
-#[rustfmt::skip]
-mod deprecated;
 mod client;
 mod election_checker;
 mod error;
@@ -63,18 +61,15 @@ use serde::{Serialize, Serializer};
 
 pub use client::{LogEndOffsets, WorkloadClient, WorkloadOptions};
 pub use election_checker::LeaderByTerm;
-#[doc(hidden)]
 pub use election_checker::named_leader;
 pub use error::{ErrorCode, error_code};
 pub use kafka_checker::{KafkaLogChecker, LogAnomaly, SuccessfulResponse};
 pub use kafka_generator::{KafkaConsumer, KafkaGenerator};
-#[doc(hidden)]
 pub use maelstrom_client::{MaelstromClient, ToleratedFlaw};
 pub use request::WorkloadRequest;
 pub use response::RequestOutcome;
 pub use service::MaelstromService;
 pub use topology::Topology;
-#[doc(hidden)]
 pub use violation_line::parse_violation;
 pub use wording::stable_error_to_display_text;
 
@@ -208,5 +203,3 @@ impl Serialize for Workload {
         serializer.serialize_str(self.name())
     }
 }
-
-crate::deprecated::aliases!(crate);

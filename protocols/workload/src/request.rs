@@ -123,7 +123,6 @@ impl WorkloadRequest {
     }
 
     /// Returns the outcome of an error: failed if the error is definite or the request is read-only, and otherwise unknown.
-    #[doc(hidden)]
     pub fn error_outcome(&self, code: u32, text: String) -> RequestOutcome {
         if crate::error_code(code).definite || self.is_read_only() {
             RequestOutcome::Failed(code, text)
@@ -231,5 +230,3 @@ fn parse_offsets(words: &[&str]) -> Option<BTreeMap<String, i64>> {
     });
     pairs.collect()
 }
-
-crate::deprecated::aliases!(request);

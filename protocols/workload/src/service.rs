@@ -313,8 +313,6 @@ fn evaluate_key_value_request(
     }
 }
 
-crate::deprecated::aliases!(service);
-
 #[cfg(test)]
 mod tests {
     use super::*;

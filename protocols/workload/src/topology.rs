@@ -86,8 +86,6 @@ impl FromStr for Topology {
     }
 }
 
-crate::deprecated::aliases!(topology);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -590,5 +590,3 @@ fn push_command_arguments(value: &Value, words: &mut Vec<String>) {
         value => words.push(value.to_string()),
     }
 }
-
-crate::deprecated::aliases!(client);

@@ -196,5 +196,3 @@ pub(crate) fn to_side_effects_with_lines(effects: Vec<(u32, HostEffect)>) -> Vec
     let effects = effects.into_iter();
     effects.filter_map(|(line, it)| Some(SideEffectWithLine { line, deed: it.into_side_effect()? })).collect()
 }
-
-crate::deprecated::aliases!(host_api);

@@ -44,5 +44,3 @@ pub enum Invariant {
     #[sometimes("a client gives up")]
     SometimesClientTimesOut,
 }
-
-crate::deprecated::aliases!(invariants);

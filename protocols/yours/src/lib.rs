@@ -36,9 +36,6 @@
 //! sentence that names the limit and the line. `web/manual/limits.md` lists the limits, and `limits.rs` and `budgets.rs` define
 //! them. The text of every error is hashed and must never change; `errors.rs` has the wording that users see.
 
-#[rustfmt::skip]
-mod deprecated;
-#[doc(hidden)]
 pub mod algorithms;
 mod budgets;
 pub mod client;
@@ -54,7 +51,6 @@ pub mod invariants;
 mod lab;
 mod lang;
 mod limits;
-#[doc(hidden)]
 pub mod maelstrom;
 mod majority_monitor;
 mod measure;
@@ -84,7 +80,6 @@ pub use fact::Fact;
 use message::Message;
 use node::Node;
 use program::Program;
-#[doc(hidden)]
 pub use python_node::{PYTHON_MODULE, Traceback};
 pub use service::ServiceActor;
 use settings::Settings;
@@ -343,12 +338,9 @@ impl Protocol for UserProgramProtocol {
 }
 
 /// The size of all the data that a node's Python program can reach, or `None` if `actor` is not the state of such a node.
-#[doc(hidden)]
 pub fn reachable_bytes(actor: &dyn std::any::Any) -> Option<u64> {
     Some(actor.downcast_ref::<Actor>()?.node()?.python()?.reachable_bytes())
 }
 
 /// The source code of this crate's labs, for the app's code viewer.
 pub static SOURCE_FILES: &[sim::rules::LabSource] = sim::rules::lab_sources!();
-
-crate::deprecated::aliases!(crate);

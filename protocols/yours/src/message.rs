@@ -264,8 +264,6 @@ fn default_kind(is_response: bool) -> &'static str {
     if is_response { "answer" } else { "message" }
 }
 
-crate::deprecated::aliases!(message);
-
 #[cfg(test)]
 mod tests {
     use std::panic::{RefUnwindSafe, UnwindSafe};

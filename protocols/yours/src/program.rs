@@ -25,9 +25,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 /// The maximum number of interpreter steps for handling one event at the start of a run. The limit rises as virtual time passes.
 pub const STEP_LIMIT_AT_RUN_START: u64 = EVENT_LIMITS_AT_RUN_START.max_steps;
-/// An array or a map can always hold at least this many numbers.
-#[deprecated(note = "values are limited by their size in bytes, which grows with the run")]
-pub const ITEMS: usize = 2_000;
 
 /// Each handler's name, with its minimum and maximum number of parameters.
 const HANDLER_ARITY_RANGES: [(&str, usize, usize); 4] =
@@ -456,5 +453,3 @@ fn runtime_error(error: &EvalInterrupt) -> ProgramError {
     };
     error_at(error.position(), text)
 }
-
-crate::deprecated::aliases!(program);

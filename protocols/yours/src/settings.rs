@@ -391,8 +391,6 @@ pub fn inject_enabled_bugs(source: &str, potholes: &Potholes) -> String {
     in_force.fold(source.to_owned(), |text, (_, right, wrong)| text.replace(right, wrong))
 }
 
-crate::deprecated::aliases!(settings);
-
 #[cfg(test)]
 mod tests {
     use super::*;

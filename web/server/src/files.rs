@@ -148,8 +148,6 @@ impl GzipCache {
     }
 }
 
-crate::deprecated::aliases!(files);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -8,8 +8,6 @@
 //! requested with the page's current version (`?v=`) may be cached forever; everything else is revalidated by its `ETag`. The
 //! number of connections and the time that each may take are limited.
 
-#[rustfmt::skip]
-mod deprecated;
 mod connections;
 mod files;
 mod request;
@@ -324,8 +322,6 @@ fn media_type(name: &str) -> &'static str {
         _ => "application/octet-stream",
     }
 }
-
-crate::deprecated::aliases!(crate);
 
 #[cfg(test)]
 mod tests {

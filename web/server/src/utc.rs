@@ -24,7 +24,6 @@ impl UtcDateTime {
     }
 
     /// ISO 8601's basic format, which is valid in a file name: `19941106T084937Z`.
-    #[doc(hidden)]
     pub fn to_file_name(self) -> String {
         self.date().format("%Y%m%dT%H%M%SZ").to_string()
     }

@@ -54,12 +54,10 @@ pub trait Place {
     fn remove(&mut self, name: &str);
     /// Keeps other windows from saving between a read and the write that depends on it. Returns false if a write is in progress
     /// and the caller may not wait for it.
-    #[doc(hidden)]
     fn lock(&mut self, _may_wait: bool) -> bool {
         true
     }
     /// Releases the lock as soon as any background write has finished.
-    #[doc(hidden)]
     fn unlock(&mut self) {}
 }
 
@@ -233,8 +231,6 @@ impl StatePersister {
 /// The message shown when the last run was not reopened because of a crash.
 pub const CRASH_RECOVERY_MESSAGE: &str =
     "Potholes crashed during your last visit, so it has not reopened your run. Your progress is safe";
-
-crate::deprecated::aliases!(persistence);
 
 #[cfg(test)]
 pub(crate) mod tests {

@@ -214,5 +214,3 @@ pub fn show_run_header(ui: &mut Ui, run_name: &str, playback: &Playback) {
         );
     });
 }
-
-crate::deprecated::aliases!(panels::comparison);

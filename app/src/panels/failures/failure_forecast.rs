@@ -238,5 +238,3 @@ fn show_failure_rate_chart(
         actions.push(UiAction::Seek(step.at));
     }
 }
-
-crate::deprecated::aliases!(panels::failure_forecast);

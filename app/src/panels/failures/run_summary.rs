@@ -174,5 +174,3 @@ pub fn show_summary_headline(ui: &mut Ui, summary: &RunSummaryState) {
         ui.add(Label::new(text).truncate());
     });
 }
-
-crate::deprecated::aliases!(panels::run_summary);

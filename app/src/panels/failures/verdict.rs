@@ -434,5 +434,3 @@ pub fn show_operation_details(ui: &mut Ui, state: &State, id: OperationId, actio
         }
     });
 }
-
-crate::deprecated::aliases!(panels::verdict);

@@ -552,5 +552,3 @@ fn show_no_violation_found(
             .show(ui, |ui| ui.label(theme::secondary_text(ui, coverage)));
     }
 }
-
-crate::deprecated::aliases!(panels::violation_search);

@@ -42,5 +42,3 @@ pub fn show_caption_bar(ui: &mut Ui, state: &State) {
         ui.add(Label::new(caption_text(state.current_lecture_caption(), size)).wrap());
     });
 }
-
-crate::deprecated::aliases!(panels::lecture);

@@ -836,5 +836,3 @@ fn show_skip_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec
         actions.push(UiAction::Lesson(LessonAction::NextStep));
     }
 }
-
-crate::deprecated::aliases!(panels::lesson);

@@ -100,5 +100,3 @@ pub(super) fn accessible_text(list: &ShoppingList) -> String {
     };
     format!("{whose}: {}", if words.is_empty() { "empty".to_owned() } else { words.join(", ") })
 }
-
-crate::deprecated::aliases!(panels::shopping_lists);

@@ -513,5 +513,3 @@ pub fn show_counterexample_text(ui: &mut Ui, counterexample: &check::check::Coun
         }
     });
 }
-
-crate::deprecated::aliases!(panels::consistency_models);

@@ -553,8 +553,6 @@ fn format_three_significant_figures(value: f64) -> String {
     format_number((value * power).round() / power)
 }
 
-crate::deprecated::aliases!(panels::figures);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -280,5 +280,3 @@ fn show_import_notes(ui: &mut Ui, history: &ImportedHistorySession) {
         ui.label(theme::secondary_text(ui, note.as_str()));
     }
 }
-
-crate::deprecated::aliases!(panels::history);

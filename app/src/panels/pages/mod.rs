@@ -267,5 +267,3 @@ fn show_preferences(ui: &mut Ui, preferences: &mut Preferences) {
         "Press 1 to 9 to select a node, or hold Shift to add it to the selection. Esc clears the selection.",
     ));
 }
-
-crate::deprecated::aliases!(panels::pages);

@@ -148,5 +148,3 @@ fn show_footer_links(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiActio
         },
     );
 }
-
-crate::deprecated::aliases!(panels::welcome);

@@ -181,5 +181,3 @@ impl AssignmentForm {
         assignment.check_not_already_solved().map(|()| assignment)
     }
 }
-
-crate::deprecated::aliases!(panels::assignment);

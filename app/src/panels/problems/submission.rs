@@ -305,5 +305,3 @@ impl SubmissionPage {
         }
     }
 }
-
-crate::deprecated::aliases!(panels::submission);

@@ -135,5 +135,3 @@ fn show_branch_divergence(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction
         }
     });
 }
-
-crate::deprecated::aliases!(panels::branches);

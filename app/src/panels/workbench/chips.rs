@@ -178,5 +178,3 @@ pub(super) fn show_undo_button(ui: &mut Ui, playback: &Playback, actions: &mut V
         actions.push(UiAction::Window(Key::Undo));
     }
 }
-
-crate::deprecated::aliases!(panels::chips);

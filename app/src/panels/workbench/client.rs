@@ -311,8 +311,6 @@ fn send_request(
     Ok(())
 }
 
-crate::deprecated::aliases!(panels::client);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -215,5 +215,3 @@ fn with_commands_swapped(commands: &[TimedCommand], first: usize, second: usize)
     list[second].at = late;
     list
 }
-
-crate::deprecated::aliases!(panels::commands);

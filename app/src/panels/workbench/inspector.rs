@@ -675,8 +675,6 @@ pub fn show_clipped_in<R>(
     add_contents(&mut child)
 }
 
-crate::deprecated::aliases!(panels::inspector);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -75,5 +75,3 @@ impl RunUntilDialog {
         }
     }
 }
-
-crate::deprecated::aliases!(panels::run_until);

@@ -325,8 +325,6 @@ fn valid_range_text(playback: &Playback, parameter: &Parameter) -> String {
     if parameter.unit.is_empty() { range } else { format!("{range} {}", parameter.unit) }
 }
 
-crate::deprecated::aliases!(panels::settings);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -42,7 +42,6 @@ const MIN_PANE_HEIGHT: f32 = 120.0;
 
 impl App {
     /// Where the last frame painted the scene's figures and their titles, or `None` if it showed no scene.
-    #[doc(hidden)]
     pub fn scene_rect(&self) -> Option<Rect> {
         self.panel_states.scene.rect
     }

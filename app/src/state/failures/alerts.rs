@@ -149,8 +149,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::alerts);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -215,5 +215,3 @@ impl State {
         self.summary_step_markers().chain(parts).chain(jump).collect()
     }
 }
-
-crate::deprecated::aliases!(state::alternative_runs);

@@ -417,8 +417,6 @@ fn describe_operation_status(operation: Option<&OperationRecord>, now: Time) -> 
     Some((description, done.unwrap_or(operation.invoked)))
 }
 
-crate::deprecated::aliases!(state::comparison);
-
 #[cfg(test)]
 mod tests {
     use super::*;

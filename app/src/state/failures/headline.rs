@@ -437,5 +437,3 @@ pub fn violated_invariants_excluding_guarantees(
         })
         .collect()
 }
-
-crate::deprecated::aliases!(state::headline);

@@ -279,5 +279,3 @@ impl State {
             .map_or_else(|| self.playback.view(), |(_, knowledge)| &knowledge.cluster_view_known_to_actor)
     }
 }
-
-crate::deprecated::aliases!(state::highlight);

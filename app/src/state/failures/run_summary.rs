@@ -493,8 +493,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::run_summary);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -110,7 +110,6 @@ impl ViolationSearch {
     }
 
     /// The run that the search varies.
-    #[doc(hidden)]
     pub fn base_run(&self) -> &Run {
         &self.base_run
     }
@@ -319,7 +318,6 @@ pub struct SearchPanelState {
 
 impl SearchPanelState {
     /// Limits the events of each search in free play, for tests.
-    #[doc(hidden)]
     pub fn limit_events(&mut self, max_events: u64) {
         self.max_events = Some(max_events);
     }
@@ -713,8 +711,6 @@ impl State {
         }
     }
 }
-
-crate::deprecated::aliases!(state::search);
 
 #[cfg(test)]
 mod tests {

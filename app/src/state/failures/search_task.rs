@@ -12,7 +12,6 @@ use crate::state::storage::keys::Key;
 use crate::state::storage::saved_state::SavedState;
 
 /// The program that a result is about.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TestedProgram<'a> {
     pub text: &'a str,
@@ -64,7 +63,6 @@ impl State {
     }
 
     /// The programs of the latest search in the open lab, and of the latest check of every order.
-    #[doc(hidden)]
     pub fn shown_results(&self) -> Vec<TestedProgram<'_>> {
         let search =
             self.search.latest_search().filter(|search| search.base_run().has_same_lab(self.playback.run()));

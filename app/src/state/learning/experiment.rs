@@ -40,7 +40,6 @@ impl ActiveLesson {
 
 impl State {
     /// Whether the lesson panel shows the explanation of a completed step.
-    #[doc(hidden)]
     pub fn is_explanation_shown(&self) -> bool {
         self.lesson.as_ref().is_some_and(|open| {
             let is_covered = open.reading.is_some() || open.shown_harm().is_some() || open.is_score_shown;

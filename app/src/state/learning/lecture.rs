@@ -287,8 +287,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::lecture);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -4,7 +4,7 @@
 use lessons::file::StepAction;
 use lessons::session::{AnswerFeedback, Departure, LearnerAnswer};
 use lessons::{
-    HintKind, Lesson, LessonFolder, LessonHandle, LessonSession, LessonStep, StepPhase, StepPhaseChange,
+    Lesson, LessonFolder, LessonHandle, LessonSession, LessonStep, StepPhase, StepPhaseChange,
     step_references,
 };
 use run::{Playback, Run};
@@ -27,8 +27,6 @@ pub const WELCOME_LESSON_ID: &str = "lost-write";
 pub struct ActiveLesson {
     session: LessonSession,
     selected_answer_index: Option<usize>,
-    /// Only the methods in `deprecated` read this, because the window shows hints on request.
-    idle_seconds: f64,
     /// Whether the learner skipped this step, which then does not count as progress.
     pub(crate) is_step_skipped: bool,
     /// Whether the nodes run a link's program. An exercise that it passes does not count as progress either.
@@ -108,7 +106,6 @@ impl ActiveLesson {
                 experiment: None,
                 session,
                 selected_answer_index: None,
-                idle_seconds: 0.0,
                 is_step_skipped: false,
                 has_linked_program: false,
                 last_step_that_switched_view: None,
@@ -507,9 +504,7 @@ impl ActiveLesson {
         if signal == Some(StepPhaseChange::StepDone) {
             self.save_progress(saved);
         }
-        if signal.is_some() {
-            self.idle_seconds = 0.0;
-        }
+        if signal.is_some() {}
         signal
     }
 
@@ -551,7 +546,6 @@ impl ActiveLesson {
         playback: &mut Playback,
         saved: &mut SavedState,
     ) -> Result<bool, String> {
-        self.idle_seconds = 0.0;
         self.pause_scheduler = LessonPauseScheduler::default();
         self.reading = None;
         let was_score_shown = std::mem::take(&mut self.is_score_shown);
@@ -633,5 +627,3 @@ impl ActiveLesson {
         self.phase() == StepPhase::AwaitingLearnerAction && self.current_step().solution.is_empty()
     }
 }
-
-crate::deprecated::aliases!(state::lesson);

@@ -284,5 +284,3 @@ impl State {
         }
     }
 }
-
-crate::deprecated::aliases!(state::lesson_control);

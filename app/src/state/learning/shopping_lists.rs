@@ -132,8 +132,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::shopping_lists);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -278,8 +278,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::user_lessons);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -327,8 +327,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::link_params);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -107,7 +107,6 @@ impl State {
     }
 
     /// How many boards and previews have been computed, for tests.
-    #[doc(hidden)]
     pub fn move_computations(&self) -> u64 {
         self.moves.computations
     }

@@ -139,8 +139,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::consistency_models);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -246,8 +246,6 @@ impl FiguresPageState {
     }
 }
 
-crate::deprecated::aliases!(state::figures);
-
 #[cfg(test)]
 mod tests {
     use super::*;

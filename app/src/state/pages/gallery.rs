@@ -237,8 +237,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::gallery);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -282,8 +282,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::history);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -94,5 +94,3 @@ impl IncrementalHistoryCheck {
         self.checker.imported_history()
     }
 }
-
-crate::deprecated::aliases!(state::history_check);

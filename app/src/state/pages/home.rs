@@ -255,8 +255,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::home);
-
 #[cfg(test)]
 mod tests {
     use super::*;

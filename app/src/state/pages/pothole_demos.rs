@@ -81,8 +81,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::pothole_demos);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -159,7 +159,6 @@ impl ActiveAssignment {
         ProblemKind::of(&self.definition, &self.scheme)
     }
 
-    #[doc(hidden)]
     pub fn is_being_graded(&self) -> bool {
         matches!(self.status, GradingStatus::Grading(..))
             || self.suite.as_ref().is_some_and(TestSuite::is_running)
@@ -371,7 +370,6 @@ impl State {
         Some((open, open.attempt.as_ref().filter(|attempt| !attempt.is_run_shown)?))
     }
 
-    #[doc(hidden)]
     pub fn is_problem_page_shown(&self) -> bool {
         self.shown_problem().is_some()
     }
@@ -475,8 +473,6 @@ impl State {
             .unwrap_or_else(|| open.submission_link(&self.playback))
     }
 }
-
-crate::deprecated::aliases!(state::assignment);
 
 #[cfg(test)]
 mod tests {

@@ -176,8 +176,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::code);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -131,7 +131,6 @@ impl State {
     }
 
     /// The editor's text, with all its files, even if the nodes do not run it yet. `None` if the lab is not programmable.
-    #[doc(hidden)]
     pub fn editor_text(&self) -> Option<&str> {
         self.restorable_program_draft().or(self.program_text())
     }
@@ -231,7 +230,6 @@ impl State {
 
     /// The programs that the editor can load in place of its text: the versions of the learner's draft, unless another's program
     /// is open, and then their edited copies of such programs.
-    #[doc(hidden)]
     pub fn earlier_drafts(&self) -> Vec<&str> {
         let id = self.own_draft_id();
         let copies = self.saved.draft_versions(edited_copy_id(&id));
@@ -248,7 +246,6 @@ impl State {
     }
 
     /// Every program that the learner can get back to, in any lesson step, assignment or lab.
-    #[doc(hidden)]
     pub fn recoverable_programs(&self) -> Vec<&str> {
         let ids = self.saved.entries().filter_map(|(key, _)| match key {
             Key::Draft(id) => Some(id),

@@ -14,7 +14,6 @@ use crate::state::learning::lesson::ActiveLesson;
 use crate::state::storage::keys::Key;
 
 /// What the open run owes to the link that opened it.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LinkedWork {
@@ -37,7 +36,6 @@ fn is_provided(open: &ActiveLesson, program: &ProgramSource) -> bool {
 
 impl State {
     /// Whether the open program, run or answers came with a link, and are not the learner's work.
-    #[doc(hidden)]
     pub fn is_work_from_link(&self) -> bool {
         let Some(linked) = &self.linked_work else { return false };
         match &self.assignment {

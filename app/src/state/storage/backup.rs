@@ -56,8 +56,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::backup);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -68,13 +68,11 @@ impl State {
     }
 
     /// The index of the browser's history entry that belongs to what is shown.
-    #[doc(hidden)]
     pub fn browser_entry_index(&self) -> u32 {
         self.navigation_history.browser.index_of(self.shown_browser_entry()) as u32
     }
 
     /// A link to what the previous entry shows. After a reload, Back opens this link.
-    #[doc(hidden)]
     pub fn previous_browser_entry_link(&self) -> Option<String> {
         let index = (self.browser_entry_index() as usize).checked_sub(1)?;
         let previous = self.navigation_history.browser.entries.get(index)?;
@@ -86,7 +84,6 @@ impl State {
     }
 
     /// Shows what the entry at `index` showed. Returns false if the app no longer has that entry or its run.
-    #[doc(hidden)]
     pub fn go_to_browser_entry(&mut self, index: u32) -> bool {
         self.record_browser_entry();
         let index = index as usize;

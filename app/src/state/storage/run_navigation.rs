@@ -235,8 +235,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::run_navigation);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -281,7 +281,6 @@ pub struct SavedState {
     /// The open assignment, encoded as the URL parameters of a link that reopens it.
     pub assignment: Option<String>,
     /// Set if the open run is work that came with a link.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub linked_work: Option<LinkedWork>,
 }
@@ -389,8 +388,6 @@ impl SavedState {
 
 /// The maximum number of violations kept for the "Field guide" page. The oldest are dropped first.
 pub const MAX_USER_CAUSED_VIOLATIONS: usize = 200;
-
-crate::deprecated::aliases!(state::saved_state);
 
 #[cfg(test)]
 mod tests {

@@ -100,5 +100,3 @@ impl State {
         SavedState { run, lesson, assignment, linked_work, ..self.saved.clone() }
     }
 }
-
-crate::deprecated::aliases!(state::startup);

@@ -40,8 +40,6 @@ impl RunUntilCondition {
     }
 }
 
-crate::deprecated::aliases!(state::condition);
-
 #[cfg(test)]
 mod tests {
     use super::*;

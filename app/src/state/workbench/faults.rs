@@ -223,5 +223,3 @@ pub fn link_fault_menu(from: ActorId, to: ActorId) -> Vec<FaultMenuItem> {
 pub fn message_fault_menu(flight: &InFlightMessageView, lab: &dyn Lab) -> Vec<FaultMenuItem> {
     card_items(fault_controls::for_message(flight, LabFaults::of(lab)))
 }
-
-crate::deprecated::aliases!(state::faults);

@@ -100,5 +100,3 @@ impl State {
         Some(self.add_actor_kinds_to_sentence(&format!("{}: {sentence}", record.at)))
     }
 }
-
-crate::deprecated::aliases!(state::narration);

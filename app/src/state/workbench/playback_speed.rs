@@ -217,8 +217,6 @@ fn playback_rate_for_message(flight: &InFlightMessageView) -> f64 {
     span / if flight.routine { ROUTINE_MESSAGE_ON_SCREEN_SECONDS } else { MESSAGE_ON_SCREEN_SECONDS }
 }
 
-crate::deprecated::aliases!(state::playback_speed);
-
 #[cfg(test)]
 mod tests {
     use super::*;

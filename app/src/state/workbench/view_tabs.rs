@@ -196,8 +196,6 @@ impl State {
     }
 }
 
-crate::deprecated::aliases!(state::view_tabs);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -306,8 +306,6 @@ impl fmt::Display for BarChartLayout<'_> {
     }
 }
 
-crate::deprecated::aliases!(strip::bars);
-
 #[cfg(test)]
 mod tests {
     use super::*;

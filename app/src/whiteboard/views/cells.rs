@@ -403,8 +403,6 @@ fn add_row_name_button(
     }
 }
 
-crate::deprecated::aliases!(strip::cells);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -298,8 +298,6 @@ impl fmt::Display for ClockOffsetChartLayout<'_> {
     }
 }
 
-crate::deprecated::aliases!(strip::clock_offsets);
-
 #[cfg(test)]
 mod tests {
     use super::super::formatting::describe_clock_offset;

@@ -190,8 +190,6 @@ impl fmt::Display for GaugesLayout<'_> {
     }
 }
 
-crate::deprecated::aliases!(strip::gauges);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -126,11 +126,6 @@ impl LabViewPanel {
         self.lab_display_names = names;
     }
 
-    /// Resets the log grid's scroll position, so that the newest log entries are visible.
-    pub fn scroll_to_newest(&mut self) {
-        self.log_grid_view = LogGridView::default();
-    }
-
     /// Paints the view in `inputs` and returns the actions that the user requested. Clicking a row selects its node, and clicking
     /// a tab switches to that view.
     pub fn show(&mut self, ui: &mut Ui, inputs: LabViewPanelInputs<'_>) -> Vec<UiAction> {
@@ -252,24 +247,3 @@ impl LabViewPanel {
         }
     }
 }
-
-/// Paints the header above a lab view: the view's title, or a row of tabs if `tabs` has several IDs, followed by `legend`.
-/// Clicking a tab appends an action to `actions`.
-pub fn show_header(
-    ui: &mut Ui,
-    _labels: &mut LabelCache,
-    header_rect: Rect,
-    title: &str,
-    legend: &str,
-    tabs: &[&str],
-    actions: &mut Vec<UiAction>,
-) {
-    ViewTabs::new(DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, tabs, title).show(
-        ui,
-        header_rect,
-        legend,
-        actions,
-    );
-}
-
-crate::deprecated::aliases!(strip);

@@ -529,8 +529,6 @@ impl fmt::Display for HashRingLayout<'_> {
     }
 }
 
-crate::deprecated::aliases!(strip::ring);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -368,8 +368,6 @@ impl fmt::Display for TableLayout<'_> {
     }
 }
 
-crate::deprecated::aliases!(strip::table);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -8,7 +8,7 @@ use egui_kittest::kittest::Queryable;
 use potholes::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use potholes::command::Command;
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 use run::Run;
 use run::failure_search::SearchGoal;
 

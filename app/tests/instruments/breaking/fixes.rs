@@ -3,7 +3,7 @@
 use egui_kittest::kittest::Queryable;
 use potholes::action::{SidePanelTab, UiAction};
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 use run::{Playback, Run};
 use sim::RunPosition;
 

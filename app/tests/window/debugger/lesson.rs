@@ -3,7 +3,7 @@
 use egui_kittest::kittest::Queryable;
 use potholes::action::{LessonAction, UiAction};
 use potholes::state::State;
-use potholes::state::saved_state::SavedState;
+use potholes::state::storage::saved_state::SavedState;
 
 use super::{LAPTOP, Window, harness, settle};
 

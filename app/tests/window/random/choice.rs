@@ -1,6 +1,6 @@
 //! Chooses where the learner starts, and what they do next.
 
-use potholes::state::gallery;
+use potholes::state::pages::gallery;
 use sim::random::{KeyedRng, RandomPurpose};
 
 use super::action::{Action, Control, Edit, Point};

@@ -305,8 +305,6 @@ impl ModelStatusInference {
     }
 }
 
-crate::deprecated::aliases!(check::model_map);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -559,5 +559,3 @@ const CAUSAL_CYCLE_REASON: &str = "some reads depend on writes that causally fol
 
 const AMBIGUOUS_APPENDS_REASON: &str = "the same value was appended more than once; one way of matching reads to those appends violates this \
      guarantee, but another might not";
-
-crate::deprecated::aliases!(consistency::full_check);

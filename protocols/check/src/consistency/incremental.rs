@@ -504,5 +504,3 @@ impl HistoryReplayer {
         self.events_to_replay.clear();
     }
 }
-
-crate::deprecated::aliases!(consistency::incremental);

@@ -58,7 +58,6 @@ pub use full_check::{ConsistencyCheck, ConsistencyResult, ConsistencyWitness, su
 pub use incremental::{GuaranteeStatus, IncrementalConsistencyChecker};
 pub use proof::CounterexampleSearch;
 pub use recency::Staleness;
-#[doc(hidden)]
 pub use sums::CounterAdditions;
 
 use crate::names::Guarantee;
@@ -226,5 +225,3 @@ impl FirstViolationByGuarantee {
         }
     }
 }
-
-crate::deprecated::aliases!(consistency);

@@ -357,5 +357,3 @@ impl ViolationExplainer<'_> {
         reasons
     }
 }
-
-crate::deprecated::aliases!(explanation);

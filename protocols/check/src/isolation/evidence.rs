@@ -9,7 +9,6 @@ use super::lattice::Anomaly;
 
 /// Why one transaction must come before another.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum DependencyReason {
     /// Write-write dependency: the earlier transaction wrote version `earlier` of a key, and the later transaction wrote version
     /// `later`, which follows it.
@@ -69,7 +68,6 @@ pub enum ExpectedInternalRead {
 /// A proof by cases that no version order is valid. It is a binary tree whose inner nodes split on which of two transactions
 /// wrote a key first. Each leaf is a dependency cycle that follows from the choices above it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum VersionOrderCaseAnalysis {
     /// A leaf of the case analysis: a dependency cycle. It consists of dependencies that the history shows and those that follow
     /// from the write orders assumed in the enclosing cases.
@@ -99,7 +97,6 @@ impl VersionOrderCaseAnalysis {
 
 /// The evidence for an anomaly.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum AnomalyProof {
     /// A dependency cycle.
     Cycle(Vec<Dependency>),
@@ -244,5 +241,3 @@ impl AnomalyFindings {
         self.by_anomaly.values()
     }
 }
-
-crate::deprecated::aliases!(isolation::evidence);

@@ -774,5 +774,3 @@ fn variants_up_to_read_committed(order: ExtraOrderingEdges) -> (Model, Model) {
         ExtraOrderingEdges::RealTime => (Model::StrongReadUncommitted, Model::StrongReadCommitted),
     }
 }
-
-crate::deprecated::aliases!(isolation::full_check);

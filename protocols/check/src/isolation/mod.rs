@@ -33,5 +33,3 @@ pub use history::{
 pub use lattice::{Anomaly, CycleShape, ExtraOrderingEdges, Model, ModelSet, ModelStatus, ModelStatuses};
 pub use narrator::explain_finding;
 pub(crate) use search::DynamicTopologicalOrder;
-
-crate::deprecated::aliases!(isolation);

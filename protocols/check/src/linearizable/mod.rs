@@ -25,5 +25,3 @@ pub struct LinearizabilityViolation {
     /// take effect at any time or not at all.
     pub suspects: SmallVec<[u32; 4]>,
 }
-
-crate::deprecated::aliases!(linearizable);

@@ -584,5 +584,3 @@ fn sorted_conflicting_ops<const N: usize>(op_numbers: [u32; N]) -> SmallVec<[u32
     found.dedup();
     found
 }
-
-crate::deprecated::aliases!(linearizable::zones);

@@ -83,7 +83,6 @@ pub struct LiveCheckers {
 }
 
 impl LiveCheckers {
-    #[doc(hidden)]
     pub fn model(&self) -> DataModelName {
         self.model
     }
@@ -131,7 +130,6 @@ impl LiveCheckers {
 
     /// Limits the linearizability search, which can take exponential time, to this many steps per event of the history. It has no
     /// effect if any of the `essential` guarantees depends on that search.
-    #[doc(hidden)]
     pub fn limit_search(&mut self, steps_per_event: u64, essential: &[Guarantee]) {
         let is_needed = |one: &Guarantee| {
             uses_linearizability_search(self.model, *one) || self.deferred_check(*one).is_some()
@@ -332,5 +330,3 @@ impl LiveCounterexampleSearch {
         }
     }
 }
-
-crate::deprecated::aliases!(live);

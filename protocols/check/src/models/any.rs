@@ -189,8 +189,6 @@ impl Any {
     }
 }
 
-crate::deprecated::aliases!(models::any);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -18,7 +18,6 @@ pub struct BankModel {
 
 /// A call on a [`BankModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum BankCall {
     /// Moves money from one account to another.
     Transfer { from: Value, to: Value, amount: i64 },

@@ -19,7 +19,6 @@ pub struct LockModel {
 
 /// A call on a [`LockModel`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum LockCall {
     /// The process acquires the free lock, and may receive a fencing token.
     Acquire { process: u64, token: Option<i64> },

@@ -22,7 +22,6 @@ const MAX_ENTRIES_SCANNED_FOR_VALUE: usize = 256;
 
 /// A call on a [`LogModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum LogCall {
     /// Appends a value, at an offset that may be unknown.
     Append { value: Value, offset: Option<i64> },

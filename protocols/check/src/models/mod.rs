@@ -99,7 +99,6 @@ use crate::value::{Value, Values};
 
 /// Why a model rejects an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum ModelError {
     /// Operation `id` calls `function`, which `model` does not support. `known` lists the functions that it does support.
     #[error("operation {id}: a {model} does not support `{function}`; it supports {known}")]
@@ -300,5 +299,3 @@ pub(crate) fn to_call_ignoring_outcome<M: Model>(model: &M, operation: &Operatio
     open.output = Values::new();
     to_call_unless_failed(model, &open)
 }
-
-crate::deprecated::aliases!(models);

@@ -32,7 +32,6 @@ pub struct WriteCausalContext {
 
 /// A call on [`MultiValueRegisterModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum MultiValueCall {
     /// Reads all siblings, sorted and deduplicated. `None` if the result is unknown.
     Read(Option<Arc<[Value]>>),

@@ -309,8 +309,6 @@ impl<T: Clone + Ord + Hash + fmt::Debug> fmt::Debug for PersistentSeq<T> {
     }
 }
 
-crate::deprecated::aliases!(models::persistent_seq);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -23,7 +23,6 @@ pub struct QueueModel {
 
 /// A call on a [`QueueModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum QueueCall {
     /// Adds the value at the tail.
     Enqueue(Value),
@@ -197,5 +196,3 @@ impl Model for QueueModel {
         }
     }
 }
-
-crate::deprecated::aliases!(models::queue);

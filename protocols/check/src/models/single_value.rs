@@ -25,7 +25,6 @@ pub enum SingleValueModel {
 
 /// A call on one [`SingleValueModel`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum RegisterCall {
     /// Reads the value. `None` if the result is unknown.
     Read(Option<Value>),
@@ -260,8 +259,6 @@ fn value_after_append(state: &Value, value: &Value) -> Option<Value> {
         (Value::Int(_) | Value::Text(_) | Value::Word(_) | Value::Map(_), _) => None,
     }
 }
-
-crate::deprecated::aliases!(models::single_value);
 
 #[cfg(test)]
 mod tests {

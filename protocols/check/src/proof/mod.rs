@@ -404,5 +404,3 @@ impl<M: Model> ProofCandidateOperations<M> {
         sources
     }
 }
-
-crate::deprecated::aliases!(proof);

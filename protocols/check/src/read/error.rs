@@ -55,8 +55,6 @@ impl std::error::Error for ReadError {}
 
 /// What is wrong with a file.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[non_exhaustive]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum ReadErrorCause {
     // Errors in the file as a whole
     /// Reading the file failed. The string is the I/O error's message.
@@ -240,5 +238,3 @@ fn cannot_infer_model_message(functions: &str, fitting_models: &str) -> String {
     };
     format!("no model supports these operations ({functions}), so the history cannot be checked; {advice}")
 }
-
-crate::deprecated::aliases!(read::error);

@@ -241,5 +241,3 @@ impl ImportedHistory {
         })
     }
 }
-
-crate::deprecated::aliases!(read::imported);

@@ -78,7 +78,6 @@ pub use error::{ReadError, ReadErrorCause};
 pub use format::Format;
 pub use imported::{HistoryContents, ImportedHistory, NemesisEvent, NetworkMessage};
 pub use origin::OperationFileMetadata;
-#[doc(hidden)]
 pub use time_limits::{HistoryFile, TimeLimits};
 
 /// The maximum nesting depth of values.
@@ -146,7 +145,6 @@ pub fn read_history(
 ///
 /// # Errors
 /// The same as [`read_history`].
-#[doc(hidden)]
 pub fn read_history_file(
     file_name: &str,
     file: &mut dyn Read,
@@ -215,5 +213,3 @@ pub fn read_history_from_bytes(
 ) -> Result<ImportedHistory, ReadError> {
     read_history(file_name, &mut bytes, options)
 }
-
-crate::deprecated::aliases!(read);

@@ -78,5 +78,3 @@ impl OperationFileMetadata {
         (self.completed_nanos != i64::MIN).then_some(self.completed_nanos)
     }
 }
-
-crate::deprecated::aliases!(read::origin);

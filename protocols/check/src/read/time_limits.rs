@@ -5,7 +5,6 @@ use crate::check::HistoryCheckOptions;
 
 /// The limits, in nanoseconds, of the guarantees that have one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TimeLimits {
     /// How old a read's value may be under bounded staleness.
     pub staleness: Option<u64>,
@@ -24,7 +23,6 @@ impl TimeLimits {
 
 /// A history, with the time limits that its file states.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct HistoryFile {
     /// The operations and their metadata.
     pub history: ImportedHistory,

@@ -87,7 +87,6 @@ pub fn write_history(
 ///
 /// # Errors
 /// If writing to `writer` fails.
-#[doc(hidden)]
 pub fn write_history_file(
     file: &HistoryFile,
     format: OutputFormat,
@@ -138,5 +137,3 @@ fn write_with_limits(
     }
     writer.write_all(text.as_bytes())
 }
-
-crate::deprecated::aliases!(write);

@@ -217,8 +217,6 @@ pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     }
 }
 
-crate::deprecated::aliases!(board::client);
-
 #[cfg(test)]
 mod tests {
     use super::*;

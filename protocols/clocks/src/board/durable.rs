@@ -74,5 +74,3 @@ impl DurableState {
         }
     }
 }
-
-crate::deprecated::aliases!(board::durable);

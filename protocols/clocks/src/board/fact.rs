@@ -179,5 +179,3 @@ fn describe_request(text: &str) -> String {
         None => "read the latest post".to_owned(),
     }
 }
-
-crate::deprecated::aliases!(board::fact);

@@ -123,5 +123,3 @@ impl LeaseState {
         }
     }
 }
-
-crate::deprecated::aliases!(board::lease);

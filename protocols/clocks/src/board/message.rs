@@ -113,5 +113,3 @@ fn describe_seen_timestamps(seen: &MaxSeenTimestamps) -> String {
     let MaxSeenTimestamps { lamport, vector, hybrid } = seen;
     format!(" (the client has seen Lamport {lamport}, vector {vector}, hybrid {hybrid})")
 }
-
-crate::deprecated::aliases!(board::message);

@@ -139,5 +139,3 @@ impl Protocol for MessageBoard {
         holders.max().map(|(_, id)| id).filter(|_| role == "holder")
     }
 }
-
-crate::deprecated::aliases!(board);

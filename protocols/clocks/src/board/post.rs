@@ -140,5 +140,3 @@ impl PostBuffer {
         self.posts.iter().filter(move |post| post.id.number > number)
     }
 }
-
-crate::deprecated::aliases!(board::post);

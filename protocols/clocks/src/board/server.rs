@@ -562,5 +562,3 @@ fn explain_excessive_lead(
         context.concerns(&(source, text));
     }
 }
-
-crate::deprecated::aliases!(board::server);

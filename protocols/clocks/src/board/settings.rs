@@ -228,5 +228,3 @@ impl Settings {
             + Span::secs(1)
     }
 }
-
-crate::deprecated::aliases!(board::settings);

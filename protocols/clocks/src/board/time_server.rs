@@ -107,5 +107,3 @@ Some(LeaseGrant { holder, until, until_wall, .. }) if until > now => format!("gr
         }
     }
 }
-
-crate::deprecated::aliases!(board::time_server);

@@ -399,8 +399,6 @@ pub(super) fn on_lease_expired(client: &mut ShoppingListClient, context: &mut Co
     }
 }
 
-crate::deprecated::aliases!(lock::client);
-
 #[cfg(test)]
 mod tests {
     use super::*;

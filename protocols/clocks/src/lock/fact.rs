@@ -131,5 +131,3 @@ pub enum Fact {
     #[named("recovers")]
     LockRecovered { client: ActorId, lock: u64 },
 }
-
-crate::deprecated::aliases!(lock::fact);

@@ -112,5 +112,3 @@ pub enum Message {
     #[detail("response to request {number}: {}", answer.detail())]
     Reply { number: u64, answer: StoreResponse },
 }
-
-crate::deprecated::aliases!(lock::message);

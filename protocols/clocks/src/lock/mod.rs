@@ -153,5 +153,3 @@ impl Protocol for DistributedLock {
         ClusterLayout::Columns(vec![settings.lock_nodes().collect(), clients, vec![Settings::STORE_NODE]])
     }
 }
-
-crate::deprecated::aliases!(lock);

@@ -84,5 +84,3 @@ impl RedlockNode {
         }
     }
 }
-
-crate::deprecated::aliases!(lock::redlock);

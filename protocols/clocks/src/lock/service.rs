@@ -250,5 +250,3 @@ pub(super) fn describe_release(holder: ActorId, sender: ActorId, names_lease: bo
     };
     format!("frees {holder}'s lock at the request of {sender}{lapse}")
 }
-
-crate::deprecated::aliases!(lock::service);

@@ -221,5 +221,3 @@ impl Settings {
         self.give_up * 2 + self.max_lock_downtime() + self.think * 2 + Span::secs(1)
     }
 }
-
-crate::deprecated::aliases!(lock::settings);

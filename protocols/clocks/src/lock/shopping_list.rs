@@ -55,5 +55,3 @@ impl ShoppingList {
         format!("[{}]", join_with(self.0.iter().flatten(), ", "))
     }
 }
-
-crate::deprecated::aliases!(lock::shopping_list);

@@ -277,5 +277,3 @@ impl Store {
         }
     }
 }
-
-crate::deprecated::aliases!(lock::store);

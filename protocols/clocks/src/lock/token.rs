@@ -86,8 +86,6 @@ impl Macaroon {
     }
 }
 
-crate::deprecated::aliases!(lock::token);
-
 #[cfg(test)]
 mod tests {
     use super::*;

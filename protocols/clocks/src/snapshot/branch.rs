@@ -403,5 +403,3 @@ impl BankBranch {
         self.taken = Some(taken);
     }
 }
-
-crate::deprecated::aliases!(snapshot::branch);

@@ -75,8 +75,6 @@ impl ChannelReceiver {
     }
 }
 
-crate::deprecated::aliases!(snapshot::channel);
-
 #[cfg(test)]
 mod tests {
     use super::*;

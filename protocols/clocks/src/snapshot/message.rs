@@ -86,5 +86,3 @@ pub enum Message {
     #[detail("response to request {number}: {}", DISPLAY_NAMES.reword(&answer.label()))]
     Reply { number: u64, answer: Response },
 }
-
-crate::deprecated::aliases!(snapshot::message);

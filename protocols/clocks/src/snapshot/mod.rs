@@ -91,5 +91,3 @@ impl Protocol for ChandyLamport {
         }
     }
 }
-
-crate::deprecated::aliases!(snapshot);

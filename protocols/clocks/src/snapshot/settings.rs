@@ -107,5 +107,3 @@ impl Settings {
         self.resend * 12 + self.latency_max * 12 + self.timeout * 4 + self.think * 2 + Span::secs(1)
     }
 }
-
-crate::deprecated::aliases!(snapshot::settings);

@@ -255,8 +255,6 @@ fn coins_spent_in(block: &Block) -> impl Iterator<Item = (Coin, CoinSpend)> {
     block.payments.iter().map(move |payment| (payment.coin, CoinSpend { height, payee: payment.to }))
 }
 
-crate::deprecated::aliases!(blocks::block);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -198,5 +198,3 @@ impl Miner {
         context.broadcast(miners, &Message::Call { names: PEER_TABLE_SLOTS });
     }
 }
-
-crate::deprecated::aliases!(blocks::byzantine);

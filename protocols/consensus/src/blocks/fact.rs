@@ -128,5 +128,3 @@ fn describe_appended_log_entry(operator: ActorId, text: &str, size: u64) -> Stri
         None => format!("{operator} appends the payment for {text} to its log as entry {size}"),
     }
 }
-
-crate::deprecated::aliases!(blocks::fact);

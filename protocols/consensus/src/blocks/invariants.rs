@@ -38,5 +38,3 @@ pub enum Invariant {
     #[sometimes("a client gives up")]
     SometimesClientGivesUp,
 }
-
-crate::deprecated::aliases!(blocks::invariants);

@@ -300,5 +300,3 @@ impl SignedLogNode {
 fn shows_forked_log_to(reader: ActorId, context: &Context<'_>) -> bool {
     context.byzantine_behaviour() == Some("split-view") && context.is_byzantine_towards(reader)
 }
-
-crate::deprecated::aliases!(blocks::log_node);

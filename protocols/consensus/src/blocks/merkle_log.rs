@@ -151,8 +151,6 @@ impl SignedTreeHead {
     }
 }
 
-crate::deprecated::aliases!(blocks::merkle_log);
-
 #[cfg(test)]
 mod tests {
     use super::*;

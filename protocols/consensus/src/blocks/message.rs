@@ -138,5 +138,3 @@ fn describe_blocks(blocks: &[Arc<Block>]) -> String {
     all.extend((more > 0).then(|| format!("and {more} more")));
     all.join("; ")
 }
-
-crate::deprecated::aliases!(blocks::message);

@@ -439,5 +439,3 @@ fn send_to_peers(message: &Message, context: &mut Context<'_>) {
     let me = context.me();
     context.broadcast(context.settings().node_ids().filter(|node| *node != me), message);
 }
-
-crate::deprecated::aliases!(blocks::miner);

@@ -176,5 +176,3 @@ impl Protocol for LedgerProtocol {
         }
     }
 }
-
-crate::deprecated::aliases!(blocks);

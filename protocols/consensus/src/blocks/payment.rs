@@ -37,5 +37,3 @@ impl Payment {
         bytes
     }
 }
-
-crate::deprecated::aliases!(blocks::payment);

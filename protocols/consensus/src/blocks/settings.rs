@@ -247,5 +247,3 @@ impl Settings {
         self.ledger == LedgerKind::SignedLog || allows_thief
     }
 }
-
-crate::deprecated::aliases!(blocks::settings);

@@ -90,5 +90,3 @@ impl Shop {
         unsynced.send_after_sync(by, Message::Reply { number: request_number, answer }, context);
     }
 }
-
-crate::deprecated::aliases!(blocks::shop);

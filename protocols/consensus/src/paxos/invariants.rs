@@ -43,5 +43,3 @@ pub(super) enum Premise {
     #[always("learned-values-are-chosen")]
     LearnedValuesAreChosen,
 }
-
-crate::deprecated::aliases!(paxos::invariants);

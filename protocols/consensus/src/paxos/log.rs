@@ -169,8 +169,6 @@ impl Durable {
     }
 }
 
-crate::deprecated::aliases!(paxos::log);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -96,5 +96,3 @@ fn describe_votes(votes: &SlotVotes) -> String {
     };
     if votes.is_empty() { "nothing".to_owned() } else { sim::kit::join_as_prose_list(votes.iter().map(one)) }
 }
-
-crate::deprecated::aliases!(paxos::message);

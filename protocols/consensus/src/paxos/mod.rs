@@ -70,7 +70,6 @@ mod tally;
 mod view;
 mod whiteboard;
 
-#[doc(hidden)]
 pub use exercises::NODE_EXERCISES;
 
 use client::PaxosClient;
@@ -145,5 +144,3 @@ impl Protocol for PaxosStore {
         leaders.max_by_key(|(_, paxos)| paxos.own_ballot()).map(|(id, _)| id)
     }
 }
-
-crate::deprecated::aliases!(paxos);

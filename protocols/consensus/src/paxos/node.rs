@@ -203,5 +203,3 @@ impl PaxosNode {
         &self.durable_state
     }
 }
-
-crate::deprecated::aliases!(paxos::node);

@@ -406,5 +406,3 @@ fn keep_most_reported(
     }
     preparing.found.insert(slot, commonest.clone());
 }
-
-crate::deprecated::aliases!(paxos::proposer);

@@ -156,5 +156,3 @@ impl Settings {
         WorkloadMix { clients: self.clients, keys: self.keys, reads: self.reads_share, swaps: self.cas_share }
     }
 }
-
-crate::deprecated::aliases!(paxos::settings);

@@ -186,5 +186,3 @@ impl Requests for PbftClient {
         }
     }
 }
-
-crate::deprecated::aliases!(pbft::client);

@@ -131,8 +131,6 @@ impl Durable {
     }
 }
 
-crate::deprecated::aliases!(pbft::durable);
-
 #[cfg(test)]
 mod tests {
     use super::super::keys::Signature;

@@ -249,5 +249,3 @@ fn describe_rejection(
 pub(super) fn describe_small_quorum(count: usize, safe: usize) -> String {
     if count < safe { format!(", a quorum of {count} instead of {safe}") } else { String::new() }
 }
-
-crate::deprecated::aliases!(pbft::fact);

@@ -79,5 +79,3 @@ pub enum Invariant {
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     SometimesClientGivesUp,
 }
-
-crate::deprecated::aliases!(pbft::invariants);

@@ -262,8 +262,6 @@ impl Keyring {
     }
 }
 
-crate::deprecated::aliases!(pbft::keys);
-
 #[cfg(test)]
 mod tests {
     use super::*;

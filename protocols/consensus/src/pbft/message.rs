@@ -151,8 +151,6 @@ fn describe_sequence_range(entries: &[ResentSlot], separator: &str) -> String {
     if first < last { format!("{first}{separator}{last}") } else { first.to_string() }
 }
 
-crate::deprecated::aliases!(pbft::message);
-
 #[cfg(test)]
 mod tests {
     use super::super::keys::{Digest, Signature, SignatureScheme};

@@ -164,5 +164,3 @@ impl Protocol for Pbft {
         }
     }
 }
-
-crate::deprecated::aliases!(pbft);

@@ -463,5 +463,3 @@ impl Replica {
         digest == Digest::NULL || self.durable_state.request_with_digest(digest).is_some()
     }
 }
-
-crate::deprecated::aliases!(pbft::replica);

@@ -397,8 +397,6 @@ impl Settings {
     }
 }
 
-crate::deprecated::aliases!(pbft::settings);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -199,8 +199,6 @@ impl KeyPair {
     }
 }
 
-crate::deprecated::aliases!(pbft::signature_schemes);
-
 #[cfg(test)]
 mod tests {
     use super::*;

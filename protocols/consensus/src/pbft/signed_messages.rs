@@ -401,8 +401,6 @@ fn join_or_fallback(items: impl Iterator<Item = String>, fallback: &str) -> Stri
     if list.is_empty() { fallback.to_owned() } else { list }
 }
 
-crate::deprecated::aliases!(pbft::signed_messages);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -139,5 +139,3 @@ pub(super) fn request_membership_change(context: &mut Context<'_>) {
     context.broadcast((1..=nodes).map(ActorId::node), &order);
     schedule_membership_change(context);
 }
-
-crate::deprecated::aliases!(raft::client);

@@ -96,8 +96,6 @@ impl RaftNode {
     }
 }
 
-crate::deprecated::aliases!(raft::configuration);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -100,8 +100,6 @@ impl Durable {
     }
 }
 
-crate::deprecated::aliases!(raft::durable);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -239,5 +239,3 @@ fn describe_vote_received(candidate: ActorId, voter: ActorId, term: Term) -> Str
         format!("{candidate} receives {voter}'s vote in term {term}")
     }
 }
-
-crate::deprecated::aliases!(raft::fact);

@@ -63,5 +63,3 @@ pub enum Invariant {
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     SometimesClientGivesUp,
 }
-
-crate::deprecated::aliases!(raft::invariants);

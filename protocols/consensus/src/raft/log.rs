@@ -209,8 +209,6 @@ impl Log {
     }
 }
 
-crate::deprecated::aliases!(raft::log);
-
 #[cfg(test)]
 mod tests {
     use super::*;

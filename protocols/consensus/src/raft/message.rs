@@ -225,8 +225,6 @@ pub enum ClientResponse {
     NotLeader { leader: Option<ActorId> },
 }
 
-crate::deprecated::aliases!(raft::message);
-
 #[cfg(test)]
 mod tests {
     use super::super::log::EntryPayload;

@@ -123,7 +123,6 @@ mod transfer;
 mod view;
 mod whiteboard;
 
-#[doc(hidden)]
 pub use exercises::NODE_EXERCISES;
 
 use client::RaftClient;
@@ -250,5 +249,3 @@ impl Protocol for RaftStore {
         byzantine::should_withhold_message(lie)
     }
 }
-
-crate::deprecated::aliases!(raft);

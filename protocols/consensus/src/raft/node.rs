@@ -273,5 +273,3 @@ pub use super::election::VoteTally;
 pub use super::leader_state::{ClockReadings, LeaderState, WaitingClient};
 pub use super::progress::{FollowerProgress, ReplicationMode};
 pub use super::transfer::LeadershipTransfer;
-
-crate::deprecated::aliases!(raft::node);

@@ -307,8 +307,6 @@ impl Settings {
     }
 }
 
-crate::deprecated::aliases!(raft::settings);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -89,5 +89,3 @@ pub enum Fact {
     #[named("gave-up")]
     ClientGaveUp,
 }
-
-crate::deprecated::aliases!(swim::fact);

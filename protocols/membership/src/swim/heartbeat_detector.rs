@@ -86,8 +86,6 @@ impl HeartbeatHistory {
     }
 }
 
-crate::deprecated::aliases!(swim::heartbeat_detector);
-
 #[cfg(test)]
 mod tests {
     use super::*;

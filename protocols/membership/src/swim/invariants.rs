@@ -45,5 +45,3 @@ pub enum Invariant {
     #[sometimes("a client gives up", when = Fact::ClientGaveUp)]
     SometimesClientGivesUp,
 }
-
-crate::deprecated::aliases!(swim::invariants);

@@ -219,5 +219,3 @@ impl Member {
         (belief.word, belief.number) = (MemberStatus::Alive, incarnation);
     }
 }
-
-crate::deprecated::aliases!(swim::member);

@@ -117,8 +117,6 @@ impl MembershipEntry {
     }
 }
 
-crate::deprecated::aliases!(swim::member_status);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -70,5 +70,3 @@ fn label_with_most_severe_update(message_kind: &str, updates: &[MembershipUpdate
 fn describe_gossip(news: &[MembershipUpdate]) -> String {
     if news.is_empty() { String::new() } else { format!("; gossip: {}", join_with(news, ", ")) }
 }
-
-crate::deprecated::aliases!(swim::message);

@@ -131,5 +131,3 @@ impl Protocol for Swim {
         }
     }
 }
-
-crate::deprecated::aliases!(swim);

@@ -215,8 +215,6 @@ impl Settings {
     }
 }
 
-crate::deprecated::aliases!(swim::settings);
-
 #[cfg(test)]
 mod tests {
     use super::*;

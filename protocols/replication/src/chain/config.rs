@@ -122,8 +122,6 @@ pub enum Topology {
     PrimaryBackup,
 }
 
-crate::deprecated::aliases!(chain::config);
-
 #[cfg(test)]
 mod tests {
     use super::*;

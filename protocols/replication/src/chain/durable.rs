@@ -46,5 +46,3 @@ impl Durable {
         }
     }
 }
-
-crate::deprecated::aliases!(chain::durable);

@@ -117,5 +117,3 @@ fn describe_commit(position: u64) -> String {
         _ => format!("learns that all writes up to write {position} are committed"),
     }
 }
-
-crate::deprecated::aliases!(chain::fact);

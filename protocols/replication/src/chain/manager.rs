@@ -195,5 +195,3 @@ impl ConfigManager {
         context.settings().server_ids().for_each(|node| self.send_config(node, None, context));
     }
 }
-
-crate::deprecated::aliases!(chain::manager);

@@ -104,5 +104,3 @@ pub(crate) fn describe_updates(updates: &[LogEntry]) -> String {
         format!("{} ({values})", pluralize(updates.len() as u64, "write"))
     }
 }
-
-crate::deprecated::aliases!(chain::message);

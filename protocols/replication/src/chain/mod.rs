@@ -151,5 +151,3 @@ impl Protocol for ChainLab {
         Some(if verb == lab::PROMOTE_COMMAND { cluster.settings.manager_id() } else { actor })
     }
 }
-
-crate::deprecated::aliases!(chain);

@@ -167,5 +167,3 @@ impl Server {
         }
     }
 }
-
-crate::deprecated::aliases!(chain::reads);

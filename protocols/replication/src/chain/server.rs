@@ -507,5 +507,3 @@ impl Server {
         }
     }
 }
-
-crate::deprecated::aliases!(chain::server);

@@ -258,8 +258,6 @@ pub(crate) fn drift_safe_lease_duration(timeout: Span, max_drift_ppm: i64) -> Sp
     Span(u64::try_from(nanos).unwrap_or_default())
 }
 
-crate::deprecated::aliases!(chain::settings);
-
 #[cfg(test)]
 mod tests {
     use super::*;

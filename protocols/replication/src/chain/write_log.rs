@@ -153,8 +153,6 @@ impl WriteLog {
     }
 }
 
-crate::deprecated::aliases!(chain::write_log);
-
 #[cfg(test)]
 mod tests {
     use super::*;

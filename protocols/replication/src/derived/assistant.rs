@@ -187,5 +187,3 @@ impl RetrievalAugmentedAssistant {
         QuotedDocument { id: source, row }
     }
 }
-
-crate::deprecated::aliases!(derived::assistant);

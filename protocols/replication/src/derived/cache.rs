@@ -138,5 +138,3 @@ impl Cache {
         }
     }
 }
-
-crate::deprecated::aliases!(derived::cache);

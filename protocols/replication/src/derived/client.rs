@@ -359,8 +359,6 @@ pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     }
 }
 
-crate::deprecated::aliases!(derived::client);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -93,8 +93,6 @@ impl fmt::Display for VersionedRow {
     }
 }
 
-crate::deprecated::aliases!(derived::document);
-
 #[cfg(test)]
 mod tests {
     use super::*;

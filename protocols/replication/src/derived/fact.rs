@@ -204,5 +204,3 @@ fn expand_request_label(short_label: &str) -> String {
 pub fn node_id_of(kind: ServiceKind) -> ActorId {
     ActorId::node(kind as u16 + 1)
 }
-
-crate::deprecated::aliases!(derived::fact);

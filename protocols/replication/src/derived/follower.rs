@@ -110,5 +110,3 @@ impl ChangeLogFollower {
         is_fresh
     }
 }
-
-crate::deprecated::aliases!(derived::follower);

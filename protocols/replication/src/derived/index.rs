@@ -88,5 +88,3 @@ impl SearchIndex {
         self.row_by_document.insert(document, row.clone());
     }
 }
-
-crate::deprecated::aliases!(derived::index);

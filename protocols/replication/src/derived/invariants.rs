@@ -34,5 +34,3 @@ pub enum Invariant {
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     SometimesClientGivesUp,
 }
-
-crate::deprecated::aliases!(derived::invariants);

@@ -121,5 +121,3 @@ pub(super) fn describe_document_version(document: DocumentId, row: &VersionedRow
         version => format!("document {document} contains {} (version {version})", row.text),
     }
 }
-
-crate::deprecated::aliases!(derived::message);

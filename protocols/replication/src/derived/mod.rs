@@ -155,5 +155,3 @@ impl Protocol for DerivedDataLab {
         }
     }
 }
-
-crate::deprecated::aliases!(derived);

@@ -164,5 +164,3 @@ impl Settings {
         ]
     }
 }
-
-crate::deprecated::aliases!(derived::settings);

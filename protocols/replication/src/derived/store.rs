@@ -195,5 +195,3 @@ impl PrimaryStore {
         }
     }
 }
-
-crate::deprecated::aliases!(derived::store);

@@ -170,5 +170,3 @@ pub struct Change {
     pub request: u64,
     pub edit: Edit,
 }
-
-crate::deprecated::aliases!(documents::change);

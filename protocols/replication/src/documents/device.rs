@@ -410,5 +410,3 @@ format!("ignores “{new}” as a duplicate, because it already has “{old}” 
         self.samples_for_tombstone_expiry.2
     }
 }
-
-crate::deprecated::aliases!(documents::device);

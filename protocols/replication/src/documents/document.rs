@@ -115,5 +115,3 @@ impl Document {
 pub fn format_list(texts: &[Arc<str>]) -> String {
     if texts.is_empty() { "nothing".to_owned() } else { texts.join(", ") }
 }
-
-crate::deprecated::aliases!(documents::document);

@@ -46,5 +46,3 @@ pub enum Invariant {
     #[sometimes("somebody gives up", when = Fact::GaveUp { .. })]
     SometimesClientGivesUp,
 }
-
-crate::deprecated::aliases!(documents::invariants);

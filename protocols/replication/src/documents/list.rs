@@ -267,8 +267,6 @@ impl ListCrdt {
     }
 }
 
-crate::deprecated::aliases!(documents::list);
-
 #[cfg(test)]
 mod tests {
     use super::*;

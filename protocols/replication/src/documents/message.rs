@@ -104,5 +104,3 @@ fn summarize_changes(changes: &[Arc<Change>]) -> String {
         [first, ..] => format!("{} and {} more", first.edit.label(), changes.len() - 1),
     }
 }
-
-crate::deprecated::aliases!(documents::message);

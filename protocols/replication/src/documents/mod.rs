@@ -115,5 +115,3 @@ impl Protocol for DocumentsLab {
         }
     }
 }
-
-crate::deprecated::aliases!(documents);

@@ -146,5 +146,3 @@ impl Replica {
         self.change_log.last()
     }
 }
-
-crate::deprecated::aliases!(documents::replica);

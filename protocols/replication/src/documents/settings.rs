@@ -126,5 +126,3 @@ impl Settings {
         self.slowest_fsync() + self.give_up + self.timeout * 2 + self.max_response_time() * 2 + Span::secs(1)
     }
 }
-
-crate::deprecated::aliases!(documents::settings);

@@ -359,8 +359,6 @@ fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, St
     Ok(ClientRequest { key, what, only })
 }
 
-crate::deprecated::aliases!(dynamo::client);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -205,8 +205,6 @@ impl FromIterator<Dot> for VectorClock {
     }
 }
 
-crate::deprecated::aliases!(dynamo::clock);
-
 #[cfg(test)]
 mod tests {
     use super::*;

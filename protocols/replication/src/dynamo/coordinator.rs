@@ -507,5 +507,3 @@ impl Node {
         wanted.min(u16::try_from(pending.replica_requests.len()).unwrap_or(u16::MAX)).max(1)
     }
 }
-
-crate::deprecated::aliases!(dynamo::coordinator);

@@ -200,5 +200,3 @@ fn describe_replicas(me: ActorId, preposition: &str, replicas: &[ActorId]) -> St
         (false, _) => format!("{preposition} {}", join_as_prose_list(others)),
     }
 }
-
-crate::deprecated::aliases!(dynamo::fact);

@@ -67,8 +67,6 @@ impl MembershipView {
     }
 }
 
-crate::deprecated::aliases!(dynamo::members);
-
 #[cfg(test)]
 mod tests {
     use super::*;

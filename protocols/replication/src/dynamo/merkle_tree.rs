@@ -82,8 +82,6 @@ fn hash_entry(key: &Key, entry: &VersionSet) -> u64 {
     key.bytes().fold(named, |hash, byte| mix_u64(hash, u64::from(byte)))
 }
 
-crate::deprecated::aliases!(dynamo::merkle_tree);
-
 #[cfg(test)]
 mod tests {
     use super::super::clock::{Dot, VectorClock};

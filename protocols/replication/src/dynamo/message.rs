@@ -212,8 +212,6 @@ fn estimated_wire_bytes(entry: &VersionSet) -> u32 {
     entry.versions().len() as u32 * 96
 }
 
-crate::deprecated::aliases!(dynamo::message);
-
 #[cfg(test)]
 mod tests {
     use super::super::version::Version;

@@ -201,8 +201,6 @@ impl Protocol for DynamoLab {
     }
 }
 
-crate::deprecated::aliases!(dynamo);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -368,5 +368,3 @@ pub(super) fn pick_round_robin(nodes: &[ActorId], turn: u64) -> Option<ActorId> 
     let index = turn.checked_rem(nodes.len() as u64)?;
     nodes.get(usize::try_from(index).unwrap_or_default()).copied()
 }
-
-crate::deprecated::aliases!(dynamo::node);

@@ -218,5 +218,3 @@ impl Node {
         }
     }
 }
-
-crate::deprecated::aliases!(dynamo::repair);

@@ -108,8 +108,6 @@ pub fn key_ring_position(key: &str) -> u32 {
     upper_32_bits(finalize_hash(key.bytes().fold(0xcbf2_9ce4_8422_2325, mix_byte)))
 }
 
-crate::deprecated::aliases!(dynamo::ring);
-
 #[cfg(test)]
 mod tests {
     use super::*;

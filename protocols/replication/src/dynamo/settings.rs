@@ -381,8 +381,6 @@ impl QuorumGuarantees {
     }
 }
 
-crate::deprecated::aliases!(dynamo::settings);
-
 #[cfg(test)]
 mod tests {
     use super::*;

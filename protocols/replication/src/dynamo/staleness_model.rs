@@ -215,8 +215,6 @@ fn random_subset_mask(n: u64, count: u64, draw: &mut KeyedRng) -> u64 {
     chosen
 }
 
-crate::deprecated::aliases!(dynamo::staleness_model);
-
 #[cfg(test)]
 mod tests {
     use super::*;

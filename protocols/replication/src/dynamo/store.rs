@@ -102,5 +102,3 @@ impl Durable {
 
 /// The default key, used when a command names none.
 pub const DEFAULT_KEY: &str = "list";
-
-crate::deprecated::aliases!(dynamo::store);

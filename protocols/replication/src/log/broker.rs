@@ -314,5 +314,3 @@ impl Broker {
         }
     }
 }
-
-crate::deprecated::aliases!(log::broker);

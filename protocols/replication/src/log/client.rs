@@ -457,8 +457,6 @@ pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     }
 }
 
-crate::deprecated::aliases!(log::client);
-
 #[cfg(test)]
 mod tests {
     use super::*;

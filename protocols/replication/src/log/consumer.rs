@@ -283,5 +283,3 @@ impl Consumer {
         }
     }
 }
-
-crate::deprecated::aliases!(log::consumer);

@@ -191,5 +191,3 @@ impl Controller {
         self.unsynced_writes.send_after_sync(broker, Message::Map(Arc::clone(&self.metadata)), context);
     }
 }
-
-crate::deprecated::aliases!(log::controller);

@@ -70,5 +70,3 @@ impl Broker {
         self.advance_watermark(COORDINATOR_PARTITION, context);
     }
 }
-
-crate::deprecated::aliases!(log::coordinator);

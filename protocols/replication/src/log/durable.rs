@@ -49,5 +49,3 @@ impl Durable {
         self.logs.get(&partition).map(|log| log.records.clone()).unwrap_or_default()
     }
 }
-
-crate::deprecated::aliases!(log::durable);

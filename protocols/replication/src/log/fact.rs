@@ -184,5 +184,3 @@ pub(super) const ACKS_ZERO_RESPONSE: &str = "sent";
 pub(super) fn join_node_ids<'a>(nodes: impl IntoIterator<Item = &'a ActorId>) -> String {
     join_with(nodes, " ")
 }
-
-crate::deprecated::aliases!(log::fact);

@@ -131,5 +131,3 @@ impl Broker {
         self.try_complete_rebalance(context);
     }
 }
-
-crate::deprecated::aliases!(log::group);

@@ -396,5 +396,3 @@ impl Broker {
         if let PartitionRole::Leader(leader) = role { Some(leader) } else { None }
     }
 }
-
-crate::deprecated::aliases!(log::leader);

@@ -267,5 +267,3 @@ fn describe_records(records: &[Record], partition: u16) -> String {
         _ => format!("{} ({})", count("record"), summarize_records(records)),
     }
 }
-
-crate::deprecated::aliases!(log::message);

@@ -161,8 +161,6 @@ pub fn preferred_leader(partition: u16, broker_count: u16) -> ActorId {
     ActorId::node((partition + broker_count - 1) % broker_count + 1)
 }
 
-crate::deprecated::aliases!(log::metadata);
-
 #[cfg(test)]
 mod tests {
     use super::*;

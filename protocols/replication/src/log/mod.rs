@@ -211,5 +211,3 @@ impl Protocol for KafkaLogLab {
         (quantity == measure::ISR_SIZE_METRIC).then(|| (settings.controller_id(), settings.brokers.into()))
     }
 }
-
-crate::deprecated::aliases!(log);

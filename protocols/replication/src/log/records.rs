@@ -188,8 +188,6 @@ impl PartitionLog {
     }
 }
 
-crate::deprecated::aliases!(log::records);
-
 #[cfg(test)]
 mod tests {
     use super::*;

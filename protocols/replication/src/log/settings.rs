@@ -317,5 +317,3 @@ impl Settings {
         elect + rejoin + find_leader + self.max_message_hop_time() * 20 + self.think * 2 + Span::secs(1)
     }
 }
-
-crate::deprecated::aliases!(log::settings);

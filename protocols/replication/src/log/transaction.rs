@@ -233,5 +233,3 @@ impl Broker {
         self.advance_watermark(partition, context);
     }
 }
-
-crate::deprecated::aliases!(log::transaction);

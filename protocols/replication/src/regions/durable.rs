@@ -73,5 +73,3 @@ impl Durable {
         }
     }
 }
-
-crate::deprecated::aliases!(regions::durable);

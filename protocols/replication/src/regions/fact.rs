@@ -144,5 +144,3 @@ fn describe_snapshot(me: ActorId, range: RangeId, from: ActorId, copied: u64, di
         _ => format!("{copies} and discards {} of its own", format_write_count(discarded)),
     }
 }
-
-crate::deprecated::aliases!(regions::fact);

@@ -37,5 +37,3 @@ pub enum Invariant {
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     SometimesClientGivesUp,
 }
-
-crate::deprecated::aliases!(regions::invariants);

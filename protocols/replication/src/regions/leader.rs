@@ -412,5 +412,3 @@ pub(super) fn reply_via_gateway(origin: RequestOrigin, answer: ClientResponse, c
     let to = origin.through.filter(|through| *through != node).unwrap_or(origin.client);
     context.send(to, Message::Reply { asker: origin, answer, node });
 }
-
-crate::deprecated::aliases!(regions::leader);

@@ -152,5 +152,3 @@ impl Message {
         }
     }
 }
-
-crate::deprecated::aliases!(regions::message);

@@ -138,5 +138,3 @@ impl Protocol for MultiRegionLab {
         sim::client::check_target_node(ClientState::read(verb, arguments)?.only, 1..=region::NODE_COUNT)
     }
 }
-
-crate::deprecated::aliases!(regions);

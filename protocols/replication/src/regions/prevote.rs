@@ -58,5 +58,3 @@ impl Replica {
             >= context.settings().majority_size(self.range)
     }
 }
-
-crate::deprecated::aliases!(regions::prevote);

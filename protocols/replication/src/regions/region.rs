@@ -142,8 +142,6 @@ pub enum VoterPlacement {
     AsyncStandby,
 }
 
-crate::deprecated::aliases!(regions::region);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -531,5 +531,3 @@ pub(super) struct PreVoteResponse {
     /// leader, and while it holds a valid leader lease itself.
     pub is_granted: bool,
 }
-
-crate::deprecated::aliases!(regions::replica);

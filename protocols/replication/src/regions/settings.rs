@@ -202,5 +202,3 @@ impl Settings {
         self.patience * 10 + self.max_round_trip_time() * 10 + client_retries + slowest_disk
     }
 }
-
-crate::deprecated::aliases!(regions::settings);

@@ -66,5 +66,3 @@ impl Cache {
         self.waiters_by_key.remove(&key).unwrap_or_default()
     }
 }
-
-crate::deprecated::aliases!(calls::cache);

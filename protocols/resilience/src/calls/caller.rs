@@ -439,5 +439,3 @@ impl OutboundCallManager {
         guard.map_or(BreakerState::Closed, CalleeOverloadGuard::breaker_state)
     }
 }
-
-crate::deprecated::aliases!(calls::caller);

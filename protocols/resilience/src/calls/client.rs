@@ -204,8 +204,6 @@ pub fn parse_command(verb: &str, args: &[std::sync::Arc<str>]) -> Result<UserCom
     }
 }
 
-crate::deprecated::aliases!(calls::client);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -109,5 +109,3 @@ pub(super) fn display_role(tier: Tier) -> Role {
 fn span_in_millis(span: Span) -> u64 {
     span.0 / 1_000_000
 }
-
-crate::deprecated::aliases!(calls::fact);

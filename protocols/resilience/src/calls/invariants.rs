@@ -61,5 +61,3 @@ pub enum Invariant {
     #[sometimes("devices connect again", when = Fact::DevicesReconnecting)]
     SometimesDeviceReconnection,
 }
-
-crate::deprecated::aliases!(calls::invariants);

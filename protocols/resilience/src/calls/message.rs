@@ -78,8 +78,6 @@ pub enum Message {
     ReconnectRequired,
 }
 
-crate::deprecated::aliases!(calls::message);
-
 #[cfg(test)]
 mod tests {
     use super::*;

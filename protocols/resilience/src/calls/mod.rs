@@ -116,5 +116,3 @@ impl Protocol for OverloadLab {
         Some(format!("get {} {}", operation.client, operation.key))
     }
 }
-
-crate::deprecated::aliases!(calls);

@@ -309,5 +309,3 @@ impl Node {
         Self { tier, request_processor, outbound_calls, cache: Cache::default(), bulkhead_limit: 1 }
     }
 }
-
-crate::deprecated::aliases!(calls::node);

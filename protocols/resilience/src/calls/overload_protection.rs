@@ -269,8 +269,6 @@ impl CalleeOverloadGuard {
     }
 }
 
-crate::deprecated::aliases!(calls::overload_protection);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -254,5 +254,3 @@ impl RequestProcessor {
         Self { queue: vec![job; count].into(), ..Self::default() }
     }
 }
-
-crate::deprecated::aliases!(calls::server);

@@ -328,5 +328,3 @@ impl Settings {
 pub fn time_until(now: Time, deadline: Time) -> Span {
     deadline.since(now)
 }
-
-crate::deprecated::aliases!(calls::settings);

@@ -124,8 +124,6 @@ impl Autoscaler {
     }
 }
 
-crate::deprecated::aliases!(functions::autoscaler);
-
 #[cfg(test)]
 mod tests {
     use super::desired_instance_count;

@@ -245,8 +245,6 @@ pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     }
 }
 
-crate::deprecated::aliases!(functions::client);
-
 #[cfg(test)]
 mod tests {
     use super::*;

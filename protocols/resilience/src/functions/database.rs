@@ -216,5 +216,3 @@ impl Database {
 pub(super) fn saturating_u32(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
 }
-
-crate::deprecated::aliases!(functions::database);

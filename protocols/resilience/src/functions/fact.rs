@@ -151,5 +151,3 @@ pub enum Fact {
     #[matters]
     Surge { times: u32 },
 }
-
-crate::deprecated::aliases!(functions::fact);

@@ -222,5 +222,3 @@ impl FunctionInstance {
         context.send(PLATFORM_NODE, Message::Return { number: self.last_invocation_id, outcome, computed });
     }
 }
-
-crate::deprecated::aliases!(functions::instance);

@@ -159,5 +159,3 @@ pub enum Message {
     #[detail("query result: {}", sim::Message::label(answer))]
     Answer { number: u64, part: u32, answer: DatabaseResponse },
 }
-
-crate::deprecated::aliases!(functions::message);

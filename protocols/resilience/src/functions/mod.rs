@@ -134,5 +134,3 @@ impl Protocol for ServerlessLab {
         }
     }
 }
-
-crate::deprecated::aliases!(functions);

@@ -471,5 +471,3 @@ impl FaasPlatform {
         }
     }
 }
-
-crate::deprecated::aliases!(functions::platform);

@@ -257,5 +257,3 @@ impl Settings {
         self.invocation_result_timeout() + self.timeout * 3 + self.period * 4
     }
 }
-
-crate::deprecated::aliases!(functions::settings);

@@ -90,5 +90,3 @@ impl InMemoryOrderStore {
         self.unsynced_writes.send_after_sync(to, message, context);
     }
 }
-
-crate::deprecated::aliases!(functions::store);

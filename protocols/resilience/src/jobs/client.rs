@@ -149,8 +149,6 @@ pub(super) fn validate_command(verb: &str, args: &[Arc<str>]) -> Result<(), Stri
     }
 }
 
-crate::deprecated::aliases!(jobs::client);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -84,5 +84,3 @@ impl ExternalService {
         true
     }
 }
-
-crate::deprecated::aliases!(jobs::external_service);

@@ -50,5 +50,3 @@ pub enum Invariant {
     #[sometimes("a client gives up", when = Fact::GivesUp { .. })]
     SometimesClientGivesUp,
 }
-
-crate::deprecated::aliases!(jobs::invariants);

@@ -236,8 +236,6 @@ pub fn format_activities(steps: &Arc<[RecordedActivity]>) -> String {
     join_or_fallback(labels, ", ", "no activities yet")
 }
 
-crate::deprecated::aliases!(jobs::job);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -116,5 +116,3 @@ pub fn describe_payments(jobs: &[JobId]) -> String {
         _ => format!("the ledger page has payments for {}", format_job_names(jobs)),
     }
 }
-
-crate::deprecated::aliases!(jobs::message);

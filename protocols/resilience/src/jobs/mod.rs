@@ -142,5 +142,3 @@ impl Protocol for JobsLab {
         Some(if actor.is_node() { WORKFLOW_SERVICE_NODE } else { actor })
     }
 }
-
-crate::deprecated::aliases!(jobs);

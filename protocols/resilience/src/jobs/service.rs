@@ -465,5 +465,3 @@ impl WorkflowService {
         Some(free.worker)
     }
 }
-
-crate::deprecated::aliases!(jobs::service);

@@ -261,5 +261,3 @@ impl Settings {
         ]
     }
 }
-
-crate::deprecated::aliases!(jobs::settings);

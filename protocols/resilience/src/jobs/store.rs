@@ -167,5 +167,3 @@ impl DurableJobStore {
         }
     }
 }
-
-crate::deprecated::aliases!(jobs::store);

@@ -231,5 +231,3 @@ fn is_email_out_of_order(history: &[RecordedActivity], outcome: ReplayOutcome) -
     let replayed = history.iter().take_while(|(call, _)| Some(*call) != mismatch);
     replayed.filter(|(call, _)| matches!(call, Activity::Mail(_))).count() != usize::from(recipient)
 }
-
-crate::deprecated::aliases!(jobs::worker);

@@ -68,8 +68,6 @@ fn purchase_workflow(
     Ok(())
 }
 
-crate::deprecated::aliases!(jobs::workflow);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -115,5 +115,3 @@ fn describe_order_step(client: ActorId, number: u64, step: OrderStep, pieces: u3
         _ => format!("records {items} in {order}"),
     }
 }
-
-crate::deprecated::aliases!(scale::fact);

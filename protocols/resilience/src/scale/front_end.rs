@@ -231,5 +231,3 @@ impl FrontEnd {
         context.send(client, reply);
     }
 }
-
-crate::deprecated::aliases!(scale::front_end);

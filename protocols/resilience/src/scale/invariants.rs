@@ -42,5 +42,3 @@ pub enum Invariant {
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     SometimesClientGivesUp,
 }
-
-crate::deprecated::aliases!(scale::invariants);

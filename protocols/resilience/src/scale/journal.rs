@@ -72,5 +72,3 @@ impl GroupCommitJournal {
         self.messages_awaiting_sync.push_back((writes, to, message));
     }
 }
-
-crate::deprecated::aliases!(scale::journal);

@@ -148,5 +148,3 @@ impl DurableState {
         }
     }
 }
-
-crate::deprecated::aliases!(scale::log);

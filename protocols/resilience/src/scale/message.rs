@@ -82,5 +82,3 @@ pub enum Message {
     #[detail("the “{}” step succeeded for order {} from {}, up to item {upto}", step.action_name(*undo), id.number, id.client)]
     Did { id: OrderId, step: OrderStep, upto: u32, price: u64, undo: bool },
 }
-
-crate::deprecated::aliases!(scale::message);

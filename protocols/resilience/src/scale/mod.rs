@@ -175,5 +175,3 @@ impl Protocol for ScalingLab {
         }
     }
 }
-
-crate::deprecated::aliases!(scale);

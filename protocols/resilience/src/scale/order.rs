@@ -126,8 +126,6 @@ impl OrderStep {
     }
 }
 
-crate::deprecated::aliases!(scale::order);
-
 #[cfg(test)]
 mod tests {
     use super::*;

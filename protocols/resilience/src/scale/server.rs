@@ -535,5 +535,3 @@ impl Server {
         }
     }
 }
-
-crate::deprecated::aliases!(scale::server);

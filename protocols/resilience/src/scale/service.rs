@@ -153,5 +153,3 @@ impl Microservice {
         self.journal.send_when_durable(request.from, Message::Did { id, step, upto, price, undo }, context);
     }
 }
-
-crate::deprecated::aliases!(scale::service);

@@ -287,5 +287,3 @@ impl Settings {
         relations
     }
 }
-
-crate::deprecated::aliases!(scale::settings);

@@ -141,8 +141,6 @@ impl ShopState {
     }
 }
 
-crate::deprecated::aliases!(scale::shop_state);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -69,5 +69,3 @@ impl UtilisationMeter {
         context.set_timer(Timer::UtilisationTick, Span::secs(1));
     }
 }
-
-crate::deprecated::aliases!(scale::utilisation);

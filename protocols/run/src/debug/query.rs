@@ -11,7 +11,6 @@ pub trait Recording {
     fn checkpoint_before(&self, event: EventId) -> &dyn Running;
 }
 
-#[doc(hidden)]
 impl Recording for Playback {
     fn run(&self) -> &Run {
         self.run()

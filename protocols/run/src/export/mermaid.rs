@@ -179,5 +179,3 @@ pub(crate) fn escape_mermaid_text(text: &str) -> String {
     let words = safe.split(' ').map(|word| if word.eq_ignore_ascii_case("end") { "e#110;d" } else { word });
     words.collect::<Vec<_>>().join(" ")
 }
-
-crate::deprecated::aliases!(export::mermaid);

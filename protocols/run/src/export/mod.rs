@@ -214,7 +214,6 @@ fn collapse_whitespace(text: &str) -> String {
 /// Escapes text for an element or a quoted attribute of XML or HTML.
 ///
 /// XML cannot hold most control characters, even as references, so each becomes U+FFFD. Tabs and line breaks are kept.
-#[doc(hidden)]
 pub fn escape_markup(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for character in text.chars() {
@@ -263,8 +262,6 @@ impl FromStr for TimeRange {
         Ok(TimeRange { from, to })
     }
 }
-
-crate::deprecated::aliases!(export);
 
 #[cfg(test)]
 mod tests {

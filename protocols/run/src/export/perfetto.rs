@@ -316,5 +316,3 @@ fn write_operation_slices(
         }
     }
 }
-
-crate::deprecated::aliases!(export::perfetto);

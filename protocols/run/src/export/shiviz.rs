@@ -105,5 +105,3 @@ fn write_vector_clock(file: &mut String, lanes: &[ActorId], host: usize, clock: 
     }
     file.push_str("}\n");
 }
-
-crate::deprecated::aliases!(export::shiviz);

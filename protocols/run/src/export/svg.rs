@@ -623,5 +623,3 @@ impl SvgWriter<'_> {
 fn is_drawn_faintly(arrow: &MessageArrow) -> bool {
     arrow.routine || arrow.from.is_client() || arrow.to.is_client()
 }
-
-crate::deprecated::aliases!(export::svg);

@@ -150,13 +150,11 @@ impl FailureSearch {
     }
 
     /// Creates the search that a learner's program must survive. Lessons, the window and grading all use it, so they agree.
-    #[doc(hidden)]
     pub fn for_challenge(base: &Run, budget: SearchBudget) -> Self {
         Self::within(base, SearchGoal::AnyViolation, Variation::for_challenge(base), budget)
     }
 
     /// Like [`FailureSearch::for_challenge`], but spends the budget on one situation.
-    #[doc(hidden)]
     pub fn aimed_at(situation: Situation, base: &Run, budget: SearchBudget) -> Self {
         let mut search = Self::for_challenge(base, budget);
         let schedule = search.schedule().aimed_at(situation);
@@ -165,7 +163,6 @@ impl FailureSearch {
     }
 
     /// Like [`FailureSearch::new`], with limits on which settings may vary and on how long the search goes on.
-    #[doc(hidden)]
     pub fn within(base: &Run, goal: SearchGoal, variation: Variation, budget: SearchBudget) -> Self {
         let (quick, original_setting_values) = with_simulation_speedups(base);
         let candidate_generator = CandidateRunGenerator::with_variation(&quick, goal, variation);
@@ -245,7 +242,6 @@ impl FailureSearch {
     }
 
     /// Returns `(used, total)` in the budget's unit, tests or events, or `None` if the budget is unlimited.
-    #[doc(hidden)]
     pub fn budget_used(&self) -> Option<(u64, u64)> {
         match self.budget {
             SearchBudget::Unlimited => None,
@@ -255,32 +251,27 @@ impl FailureSearch {
     }
 
     /// Whether the whole budget has been used without finding a failure.
-    #[doc(hidden)]
     pub fn has_used_budget(&self) -> bool {
         self.first_failure.is_none() && self.budget_used().is_some_and(|(used, whole)| used >= whole)
     }
 
     /// Whether no client has sent a request in any run so far, so that no response has been checked.
-    #[doc(hidden)]
     pub fn is_idle(&self) -> bool {
         self.is_idle
     }
 
     /// Whether the search has used its budget without finding a failure, and its runs had requests and could be checked.
-    #[doc(hidden)]
     pub fn has_passed(&self) -> bool {
         self.has_used_budget() && !self.is_idle && self.doubt.is_none()
     }
 
     /// The number of tests that have passed before the first failure, if any.
-    #[doc(hidden)]
     pub fn passed_test_count(&self) -> u64 {
         self.schedule().tests_in(self.passed_run_count)
     }
 
     /// Searches for about `max_events` more events, without shrinking. Returns whether the search has used its budget or found a
     /// failure.
-    #[doc(hidden)]
     pub fn poll_verdict(&mut self, max_events: u64) -> bool {
         let has_verdict = |search: &Self| search.first_failure.is_some() || search.has_used_budget();
         if !has_verdict(self) {
@@ -290,19 +281,16 @@ impl FailureSearch {
     }
 
     /// If some run could not be checked, why the first could not, and what to do.
-    #[doc(hidden)]
     pub fn doubt(&self) -> Option<&str> {
         self.doubt.as_deref()
     }
 
     /// What the recorded runs have exercised between them. A [`super::CoverageReport`] puts it into words.
-    #[doc(hidden)]
     pub fn coverage(&self) -> &Coverage {
         &self.coverage
     }
 
     /// The small cases in which every placement of some number of faults has passed.
-    #[doc(hidden)]
     pub fn covered_cases(&self) -> Vec<CoveredCase> {
         self.planner.small_cases.covered()
     }
@@ -503,7 +491,6 @@ impl FailureSearch {
     }
 
     /// The number of events that shrinking has used.
-    #[doc(hidden)]
     pub fn shrinking_event_count(&self) -> u64 {
         self.program_shrinker
             .as_ref()
@@ -570,5 +557,3 @@ fn with_simulation_speedups(run: &Run) -> (Run, Vec<(&'static str, String)>) {
 fn sort_failures(failures: &mut [ViolatingRun], size: &dyn Fn(&Run) -> usize) {
     failures.order_by(|failure| (size(&failure.run), failure.violation.at, failure.job_number));
 }
-
-crate::deprecated::aliases!(failure_search::driver);

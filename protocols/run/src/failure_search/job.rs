@@ -94,7 +94,6 @@ pub struct SearchJobResult {
 
 impl SearchJobResult {
     /// The result of a job that panicked.
-    #[doc(hidden)]
     pub fn panicked(number: u64) -> Self {
         let doubt =
             "The simulation of a run crashed. This is a bug in the lab or in Potholes, so please report it.";

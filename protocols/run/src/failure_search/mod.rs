@@ -48,7 +48,6 @@ pub(crate) use edits::expand_random_faults_to_commands;
 pub use job::{SearchJob, SearchJobResult};
 pub use shrink::{ShrinkStats, Shrinker};
 pub use small_cases::{MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH, SingleFaultCoverage};
-#[doc(hidden)]
 pub use {
     coverage::CoverageReport, coverage::LineRange, driver::SearchBudget, program_shrinker::ProgramShrinker,
     scenario::Variation, scenario::describe_changed_settings, scenario::has_automatic_load,
@@ -72,7 +71,6 @@ use std::sync::Arc;
 
 /// Identifies the sequence of runs that a search makes. It rises whenever that sequence changes, so two grading reports with the
 /// same number tested programs alike.
-#[doc(hidden)]
 pub const GENERATOR_VERSION: u32 = 7;
 
 /// The property that a search tries to violate.
@@ -272,7 +270,6 @@ impl ExecutionUntilViolation {
     }
 
     /// What the run has exercised so far.
-    #[doc(hidden)]
     pub fn coverage(&self) -> &sim::coverage::Coverage {
         self.execution.coverage()
     }
@@ -360,7 +357,6 @@ impl ExecutionUntilViolation {
     }
 
     /// See [`RunExecution::lab_error`].
-    #[doc(hidden)]
     pub fn lab_error(&self) -> Option<&sim::lab::LabError> {
         self.execution.lab_error()
     }
@@ -480,5 +476,3 @@ fn first_guarantee_violation(execution: &RunExecution, goal: SearchGoal) -> Opti
     let goal = SearchGoal::Guarantee(guarantee);
     Some(FoundViolation { goal, at: breach.at, event: breach.event, sentence: breach.sentence, blame })
 }
-
-crate::deprecated::aliases!(failure_search);

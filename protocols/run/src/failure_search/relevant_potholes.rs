@@ -32,8 +32,6 @@ fn is_pothole_applicable(run: &Run, pothole: &Pothole) -> bool {
     lab.code(parameters).is_none() || crate::blame::is_planted(run, pothole) && is_claimed()
 }
 
-crate::deprecated::aliases!(failure_search::relevant_potholes);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -532,5 +532,3 @@ pub(super) fn is_same_violation(violation: &FoundViolation, original: &FoundViol
     let name = crate::guarantees::reported_name;
     blame && violation.goal == original.goal && name(&violation.sentence) == name(&original.sentence)
 }
-
-crate::deprecated::aliases!(failure_search::shrink);

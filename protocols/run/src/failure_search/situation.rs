@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 /// A situation in which replicated systems often break. None depends on what a program calls its messages or timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Situation {
     /// The cluster relies on a lagging node while it catches up, or just afterwards, and then loses its leader.
     CatchUp,

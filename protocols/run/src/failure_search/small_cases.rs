@@ -33,7 +33,6 @@ pub(super) type Fault = Vec<TimedCommand>;
 
 /// The progress of injecting every possible fault into a run, one fault at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SingleFaultCoverage {
     /// The number of faults tried so far, each in a run of its own.
     pub tried_fault_count: u64,

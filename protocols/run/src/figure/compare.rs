@@ -127,8 +127,6 @@ pub fn quantile_of_cdf(curve: &figure::ReferenceCurve, probability: f64) -> Opti
     if y == y0 { Some(x) } else { Some(x0 + (x - x0) * (probability - y0) / (y - y0)) }
 }
 
-crate::deprecated::aliases!(figure::compare);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -123,8 +123,6 @@ pub fn round_up_to_nice_step(min_step: f64) -> f64 {
     [1.0, 2.0, 5.0, 10.0].into_iter().find(rounds).unwrap_or(10.0) * power
 }
 
-crate::deprecated::aliases!(figure::distribution);
-
 #[cfg(test)]
 mod tests {
     use super::*;

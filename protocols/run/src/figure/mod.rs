@@ -691,8 +691,6 @@ impl FigureComputation {
     }
 }
 
-crate::deprecated::aliases!(figure);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -9,7 +9,6 @@
 mod encodings;
 mod run_or_link;
 
-#[doc(hidden)]
 pub use run_or_link::{RunOrLink, parse_run_or_link};
 
 use base64::Engine as _;
@@ -72,7 +71,6 @@ const MAX_CHARS_SCANNED_FOR_LINKS: usize = 16 * MAX_LINK_CHARS;
 
 /// Why a text does not yield exactly one link.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
-#[non_exhaustive]
 pub enum ExtractLinkError {
     /// Nothing in the text looks like a link to a run, an assignment or a lesson.
     #[error("the text does not contain a link to a run")]
@@ -425,7 +423,6 @@ fn strip_prefix_across_line_breaks<'t>(text: &'t str, prefix: &str) -> Option<&'
 }
 /// Whether a command-line argument must be a file name rather than a link. That is so if it contains a dot, a slash or a
 /// backslash, but no `#` and nothing that is recognised as a link.
-#[doc(hidden)]
 pub fn looks_like_file_name(file_or_link: &str) -> bool {
     !file_or_link.contains('#')
         && file_or_link.contains(['.', '/', '\\'])

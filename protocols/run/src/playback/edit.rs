@@ -110,7 +110,6 @@ impl Playback {
 
     /// Sets the commands that belong to the task and not to the user. Issuing an earlier command leaves them in the run, except in
     /// move mode.
-    #[doc(hidden)]
     pub fn set_fixed_commands(&mut self, commands: Vec<TimedCommand>) {
         self.fixed_commands = commands;
     }
@@ -129,7 +128,6 @@ impl Playback {
 
     /// Like [`Playback::issue_command`], but rounds the command's time up by at most `max_rounding`, if that is given. In a quiet
     /// run, the next event may be seconds away.
-    #[doc(hidden)]
     pub fn issue_command_rounded(
         &mut self,
         mut command: Command,
@@ -215,7 +213,6 @@ impl Playback {
     }
 
     /// Discards what has been simulated after the moment shown, as if playback had never gone further. The run is unchanged.
-    #[doc(hidden)]
     pub fn forget_future(&mut self) {
         self.finish_seek_after_edit();
         if self.latest_simulated_moment > self.shown_moment {
@@ -717,5 +714,3 @@ impl Playback {
         true
     }
 }
-
-crate::deprecated::aliases!(playback::edit);

@@ -11,7 +11,6 @@ use crate::run::{MAX_COMMANDS, Run};
 /// When a dragged clock is set. No command works at the very start, before the nodes have started.
 const CLOCK_STEP_POSITION: RunPosition = RunPosition::at(Time::millis(1));
 
-#[doc(hidden)]
 impl Playback {
     /// Gives `handle` a new value, as one undoable edit that keeps the time shown. Returns whether the run changed. Call
     /// [`Playback::advance_seek_and_checks`] to replay it.

@@ -33,19 +33,16 @@ impl Playback {
     }
 
     /// The size of all the messages that `actor` has sent to nodes, up to the moment shown.
-    #[doc(hidden)]
     pub fn bytes_sent(&self, actor: ActorId) -> u64 {
         self.shown_simulation().bytes_sent(actor)
     }
 
     /// An actor's state at the moment shown, as the lab's own type. It has none while it is down.
-    #[doc(hidden)]
     pub fn actor_state(&self, actor: ActorId) -> Option<&dyn std::any::Any> {
         self.shown_simulation().actor_state(actor)
     }
 
     /// The value of a state or a disk at the moment shown, if it has one.
-    #[doc(hidden)]
     pub fn read_value(&self, root: sim::debug::Root) -> Option<sim::debug::Tree> {
         sim::debug::read(self.shown_simulation(), root, &[], None)
     }
@@ -62,5 +59,3 @@ impl Playback {
         )
     }
 }
-
-crate::deprecated::aliases!(playback::lesson_support);

@@ -290,7 +290,6 @@ impl Playback {
     }
 
     /// Whether the end of the run is shown. A run that takes moves has no end, because each move makes it longer.
-    #[doc(hidden)]
     pub fn is_at_end(&self) -> bool {
         self.shown_moment().at >= self.run.end && !self.is_taking_moves()
     }
@@ -367,7 +366,6 @@ impl Playback {
 
     /// Returns the values of the lab's measures over the first `event_count` events, up to the time `end`. This copies the trace, so
     /// it returns `None` for a very long one.
-    #[doc(hidden)]
     pub fn measure_values_before(&self, event_count: EventId, end: Time) -> Option<Vec<f64>> {
         const MAX_EVENTS_COPIED: usize = 300_000;
         let mut trace = (self.trace.events.len() <= MAX_EVENTS_COPIED).then(|| Trace::clone(&self.trace))?;
@@ -484,7 +482,6 @@ impl Playback {
     }
 
     /// Returns the commands that were accepted, but have failed or are unfinished at the moment shown.
-    #[doc(hidden)]
     pub fn incomplete_commands(&self) -> Vec<IncompleteCommand> {
         crate::ineffective_commands::incomplete_commands(&self.trace, self.view().events)
     }
@@ -504,13 +501,11 @@ impl Playback {
     }
 
     /// The error in the lab's own code that has stopped the run, if that was before the moment shown.
-    #[doc(hidden)]
     pub fn lab_error(&self) -> Option<&sim::lab::LabError> {
         self.trace.lab_error(self.shown_event_count())
     }
 
     /// The most serious thing that has gone wrong up to the moment shown.
-    #[doc(hidden)]
     pub fn harm(&self) -> Option<&Harm> {
         let find = || Harm::find(&self.run, &self.trace, &self.violations(), self.shown_moment.at);
         self.shown_moment_cache.harm.get_or_init(find).as_ref()
@@ -752,7 +747,6 @@ impl Playback {
     }
 
     /// Whether the lab's assumptions would make `command` have no effect at the moment shown.
-    #[doc(hidden)]
     pub fn refuses(&self, command: &Command) -> bool {
         self.shown_simulation().refuses(command)
     }
@@ -775,5 +769,3 @@ impl Playback {
         }
     }
 }
-
-crate::deprecated::aliases!(playback);

@@ -8,7 +8,6 @@ use sim::moves::{Granularity, ModeCommand, WaitingTimer};
 use sim::time::{RunPosition, Time};
 use sim::trace::TraceRecorder;
 
-#[doc(hidden)]
 impl Playback {
     /// Whether the run is in move mode at the moment shown.
     pub fn is_taking_moves(&self) -> bool {

@@ -38,7 +38,6 @@ impl OwnSetup {
     }
 }
 
-#[doc(hidden)]
 impl Playback {
     /// The user's own setup, or `None` unless the open run descends from one that a search found.
     pub fn own_setup(&self) -> Option<Run> {

@@ -8,7 +8,6 @@ use super::Playback;
 use crate::history_figure;
 use crate::scene::PanelSpec;
 
-#[doc(hidden)]
 impl Playback {
     /// Every panel that a scene can ask for at the moment shown.
     pub fn panels(&self) -> Vec<Panel> {

@@ -518,5 +518,3 @@ pub(crate) fn position_after_events(
     let hand = at(scripted, ran - by_chaos);
     raw.max(hand).max(at(chaos, by_chaos))
 }
-
-crate::deprecated::aliases!(playback::seek);

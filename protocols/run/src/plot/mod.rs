@@ -181,7 +181,6 @@ pub fn default_plots(lab: &dyn Lab) -> Vec<Plot> {
 }
 
 /// Returns the [`default_plots`], without any that only repeats the curves of an earlier one.
-#[doc(hidden)]
 pub fn distinct_plots(lab: &dyn Lab) -> Vec<Plot> {
     let mut plots: Vec<Plot> = Vec::new();
     for plot in default_plots(lab) {
@@ -325,5 +324,3 @@ fn have_same_inputs_until(one: &Run, other: &Run, upto: RunPosition) -> bool {
 
 #[cfg(test)]
 mod tests;
-
-crate::deprecated::aliases!(plot);

@@ -122,8 +122,6 @@ impl TimeSeries {
     }
 }
 
-crate::deprecated::aliases!(plot::time_series);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -31,7 +31,6 @@ mod faults;
 mod file_line;
 mod fix;
 mod harm;
-#[doc(hidden)]
 pub mod hints;
 mod investigation;
 mod links;
@@ -59,9 +58,6 @@ use sim::ids::{ActorId, EventId};
 use sim::rules::RuleCard;
 use sim::time::{RunPosition, Time};
 
-/// The number of steps to which stories used to be limited.
-#[deprecated = "a story has one step for each sentence, and no limit"]
-pub const MAX_STEPS: usize = 7;
 /// The number of events that all reruns for one story may simulate.
 pub const DEFAULT_BUDGET: u64 = 4_000_000;
 
@@ -274,13 +270,11 @@ impl Story {
 
     /// The steps as marks on a message diagram of the run that failed. There is none if the story is not about messages, or if
     /// its steps describe a smaller rerun. A mark has the index of its step.
-    #[doc(hidden)]
     pub fn scene(&self) -> Option<&Scene> {
         self.scene.as_ref()
     }
 
     /// Like [`Self::conclusions`], but if there is a scene they refer to the steps by the letters of its marks.
-    #[doc(hidden)]
     pub fn conclusions_beside_scene(&self) -> Vec<&str> {
         match self.scene {
             Some(_) => self.lettered_conclusions.iter().map(String::as_str).collect(),
@@ -317,7 +311,6 @@ impl StoryBuilder {
 
     /// Like [`StoryBuilder::with_budget`], but passes each of the lab's sentences through `rewording` first. Tests use it to show that
     /// wording decides nothing.
-    #[doc(hidden)]
     pub fn with_rewording(
         run: &Run,
         harm: Harm,
@@ -345,7 +338,6 @@ impl StoryBuilder {
     }
 
     /// The share of the reruns' budget that has been used, from 0 to 1. Most stories are complete before it runs out.
-    #[doc(hidden)]
     pub fn share_done(&self) -> f32 {
         self.task.share_used()
     }

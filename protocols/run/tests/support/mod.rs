@@ -2,7 +2,7 @@
 //! write unique values and read. Its one pothole acknowledges a write before it is durable.
 
 #![allow(dead_code, reason = "each test program uses a part of this")]
-#![allow(clippy::unwrap_used, missing_docs, reason = "a test")]
+#![allow(clippy::unwrap_used, reason = "a test")]
 
 use serde::Serialize;
 use sim::lab::{

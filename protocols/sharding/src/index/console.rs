@@ -186,5 +186,3 @@ impl OperatorConsole {
         self.unsynced_writes.send_after_sync(command.target_server, restart, context);
     }
 }
-
-crate::deprecated::aliases!(index::console);

@@ -91,5 +91,3 @@ fn describe_console_start(me: ActorId, has_unconfirmed_restart: bool) -> String 
         format!("operator console {me} starts")
     }
 }
-
-crate::deprecated::aliases!(index::fact);

@@ -62,5 +62,3 @@ pub struct DurableRestartState {
     /// The last restart command that this node issued or accepted, or `None` if there has been none.
     pub last_command: Option<RestartCommand>,
 }
-
-crate::deprecated::aliases!(index::message);

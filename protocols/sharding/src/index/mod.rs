@@ -39,15 +39,10 @@ mod view;
 mod whiteboard;
 
 // The first release had these modules, so their paths still work. Their contents are internal.
-#[doc(hidden)]
 pub mod fact;
-#[doc(hidden)]
 pub mod invariants;
-#[doc(hidden)]
 pub mod message;
-#[doc(hidden)]
 pub mod monitor;
-#[doc(hidden)]
 pub mod settings;
 
 use client::StatelessClient;
@@ -167,5 +162,3 @@ impl Protocol for MetadataOutageLab {
         ClusterLayout::Columns(vec![clients, storage, index, vec![Settings::CONSOLE_NODE]])
     }
 }
-
-crate::deprecated::aliases!(index);

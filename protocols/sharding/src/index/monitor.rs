@@ -107,5 +107,3 @@ pub(super) fn find_violations(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<(
     let sentence = format!("index servers {servers} are in planned restarts at the same time");
     vec![(OneRestartAtATime, sentence)]
 }
-
-crate::deprecated::aliases!(index::monitor);

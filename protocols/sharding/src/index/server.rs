@@ -188,5 +188,3 @@ impl IndexServer {
         }
     }
 }
-
-crate::deprecated::aliases!(index::server);

@@ -156,8 +156,6 @@ impl Settings {
     }
 }
 
-crate::deprecated::aliases!(index::settings);
-
 #[cfg(test)]
 mod tests {
     use super::*;

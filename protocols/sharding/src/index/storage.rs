@@ -228,5 +228,3 @@ impl StorageServer {
         context.send(held.client, Here { number: held.request_id });
     }
 }
-
-crate::deprecated::aliases!(index::storage);

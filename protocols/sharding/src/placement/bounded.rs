@@ -32,8 +32,6 @@ pub fn assign_with_bounded_loads(ring: &HashRing, positions: &[u64], capacity: u
     positions.iter().map(&mut put).collect()
 }
 
-crate::deprecated::aliases!(placement::bounded);
-
 #[cfg(test)]
 mod tests {
     use super::super::hash::splitmix;

@@ -21,8 +21,6 @@ pub fn fnv1a(bytes: &[u8]) -> u64 {
     bytes.iter().fold(FNV_OFFSET, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(FNV_PRIME))
 }
 
-crate::deprecated::aliases!(placement::hash);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -18,8 +18,6 @@ pub fn jump_consistent_hash(mut key: u64, buckets: u32) -> u32 {
     u32::try_from(bucket).unwrap_or_default()
 }
 
-crate::deprecated::aliases!(placement::jump);
-
 #[cfg(test)]
 mod tests {
     use super::super::hash::fnv1a;

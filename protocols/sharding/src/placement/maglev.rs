@@ -60,8 +60,6 @@ pub fn build_lookup_table(nodes: &[u32], slot_count: u32) -> Vec<u32> {
     populate_table(&preferences, slot_count).into_iter().map(node_at).collect()
 }
 
-crate::deprecated::aliases!(placement::maglev);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -119,8 +119,6 @@ pub fn assign_shards(
     }
 }
 
-crate::deprecated::aliases!(placement);
-
 #[cfg(test)]
 mod tests {
     use super::*;

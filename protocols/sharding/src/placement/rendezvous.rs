@@ -13,8 +13,6 @@ pub fn rendezvous_owner(key: u64, nodes: impl IntoIterator<Item = u32>) -> Optio
     nodes.into_iter().max_by_key(|&node| (weight(node), std::cmp::Reverse(node)))
 }
 
-crate::deprecated::aliases!(placement::rendezvous);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -66,8 +66,6 @@ pub const fn virtual_node_position(node: u32, virtual_node_index: u32) -> u64 {
     hash_pair(splitmix(node as u64), virtual_node_index as u64)
 }
 
-crate::deprecated::aliases!(placement::ring);
-
 #[cfg(test)]
 mod tests {
     use super::*;

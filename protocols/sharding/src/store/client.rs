@@ -201,8 +201,6 @@ pub fn parse_key(word: &str) -> Result<u16, String> {
     number.filter(|key| *key < 512).ok_or_else(wrong)
 }
 
-crate::deprecated::aliases!(store::client);
-
 #[cfg(test)]
 mod tests {
     use super::super::settings::tests::settings;

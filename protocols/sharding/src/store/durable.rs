@@ -140,8 +140,6 @@ impl DurableShards {
     }
 }
 
-crate::deprecated::aliases!(store::durable);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -171,5 +171,3 @@ pub(super) fn describe_wrong_server_rejection(client_epoch: u64, server_epoch: u
 fn add_verb_to_write_label(text: &str) -> String {
     if text.contains('=') { format!("put {text}") } else { text.to_owned() }
 }
-
-crate::deprecated::aliases!(store::fact);

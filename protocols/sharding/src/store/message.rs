@@ -117,5 +117,3 @@ pub enum Message {
     #[routine]
     Report { counts: Arc<[(u16, u32)]> },
 }
-
-crate::deprecated::aliases!(store::message);

@@ -383,5 +383,3 @@ impl Settings {
         ShardIdWithRange { id: shard.id, range: self.range_name(shard.low, shard.high) }
     }
 }
-
-crate::deprecated::aliases!(store::metadata_service);

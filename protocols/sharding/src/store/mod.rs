@@ -44,15 +44,10 @@ mod view;
 mod whiteboard;
 
 // The first release had these modules, so their paths still work. Their contents are internal.
-#[doc(hidden)]
 pub mod fact;
-#[doc(hidden)]
 pub mod invariants;
-#[doc(hidden)]
 pub mod message;
-#[doc(hidden)]
 pub mod monitor;
-#[doc(hidden)]
 pub mod settings;
 
 use client::ClientState;
@@ -156,5 +151,3 @@ impl Protocol for ShardingLab {
         ClusterLayout::Columns(vec![clients, vec![Settings::METADATA_SERVICE], servers])
     }
 }
-
-crate::deprecated::aliases!(store);

@@ -244,8 +244,6 @@ impl Monitor {
     }
 }
 
-crate::deprecated::aliases!(store::monitor);
-
 #[cfg(test)]
 mod tests {
     use super::super::settings::tests::settings;

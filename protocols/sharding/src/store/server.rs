@@ -289,5 +289,3 @@ impl Server {
         }
     }
 }
-
-crate::deprecated::aliases!(store::server);

@@ -303,8 +303,6 @@ impl Settings {
     }
 }
 
-crate::deprecated::aliases!(store::settings);
-
 #[cfg(test)]
 pub(super) mod tests {
     use super::*;

@@ -180,8 +180,6 @@ impl ShardMap {
     }
 }
 
-crate::deprecated::aliases!(store::shard_map);
-
 #[cfg(test)]
 mod tests {
     use super::*;

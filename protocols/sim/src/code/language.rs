@@ -6,7 +6,6 @@ use std::ops::Range;
 
 /// The language of a learner's program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Language {
     Rhai,
     Python,

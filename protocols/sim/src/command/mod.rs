@@ -23,7 +23,6 @@ pub use limits::{
     MAX_LINK_BYTES_PER_SECOND, MAX_PARTITION_GROUPS, MAX_SLOWDOWN_FACTOR,
 };
 pub use parse::{parse_command, parse_timed_command};
-#[doc(hidden)]
 pub use progress::{CommandGoal, GoalOutcome};
 pub(crate) use syntax::resolve_roles_in_args;
 pub use syntax::{
@@ -34,5 +33,3 @@ pub use syntax::{
 pub(crate) use validate::built_in_program_refusal;
 pub use validate::{validate_command, validate_command_in_run};
 pub(crate) use word_cursor::is_valid_name;
-
-crate::deprecated::aliases!(command);

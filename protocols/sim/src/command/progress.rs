@@ -75,7 +75,6 @@ impl GoalLog {
 
 impl Trace {
     /// The goals of the user's commands, in the order in which they were set.
-    #[doc(hidden)]
     pub fn command_goals(&self) -> &[CommandGoal] {
         &self.facts.goals.goals
     }

@@ -341,7 +341,6 @@ impl Command {
 
     /// Calls `visit` for everyone that the command names: its selectors, a site's members, and the IDs and roles among a lab
     /// command's arguments. `visit` may replace them.
-    #[doc(hidden)]
     pub fn visit_actors(&mut self, visit: &mut dyn FnMut(&mut ActorSelector)) {
         self.selectors_mut().into_iter().for_each(&mut *visit);
         match self {
@@ -373,7 +372,6 @@ impl Command {
     }
 
     /// Everyone that the command names, in order.
-    #[doc(hidden)]
     pub fn actors(&self) -> Vec<ActorSelector> {
         let mut all = Vec::new();
         self.clone().visit_actors(&mut |who| all.push(who.clone()));
@@ -381,7 +379,6 @@ impl Command {
     }
 
     /// The command's first word in a run file: one of [`KERNEL_COMMAND_IDS`], or a lab's verb.
-    #[doc(hidden)]
     pub fn keyword(&self) -> &str {
         match self {
             Command::Cut { .. } | Command::CutOneWay { .. } => "cut",
@@ -415,7 +412,6 @@ impl Command {
 
 impl ActorSelector {
     /// The actor's ID, unless this names a role or a site.
-    #[doc(hidden)]
     pub fn actor(&self) -> Option<ActorId> {
         if let Self::Actor(id) = self { Some(*id) } else { None }
     }
@@ -524,5 +520,3 @@ pub fn command_id_for_alias(word: &str) -> &str {
 pub fn kernel_command_display_names() -> impl Iterator<Item = &'static str> + Clone {
     KERNEL_COMMAND_IDS.iter().map(|word| display_name_for_command(word))
 }
-
-crate::deprecated::aliases!(command::syntax);

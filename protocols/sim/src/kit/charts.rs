@@ -107,7 +107,6 @@ macro_rules! bars {
 }
 
 /// Turns y values into `(x, y)` points with x = 0, 1, 2 and so on. Used by [`bars!`](crate::bars).
-#[doc(hidden)]
 pub const fn points_with_index_as_x<const N: usize>(values: [f64; N]) -> [(f64, f64); N] {
     let mut points = [(0.0, 0.0); N];
     let mut index = 0;

@@ -139,7 +139,6 @@ impl Trace {
     }
 
     /// [`Self::longest_outage`], or `None` if no client attempted a relevant operation.
-    #[doc(hidden)]
     pub fn observed_outage(&self, end: Time, is_relevant: fn(&OperationRecord) -> bool) -> Option<Span> {
         self.story.operations.iter().any(is_relevant).then(|| self.longest_outage(end, is_relevant))
     }

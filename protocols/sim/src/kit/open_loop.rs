@@ -131,7 +131,6 @@ impl<R: Request> OpenLoopClient<R> {
     }
 
     /// Calls [`Context::describe_response`] for request `number`, if it is still in progress.
-    #[doc(hidden)]
     pub fn describe_response(
         &self,
         number: u64,

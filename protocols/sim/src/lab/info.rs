@@ -300,5 +300,3 @@ pub struct ActorCounts {
     /// The number of clients.
     pub clients: u16,
 }
-
-crate::deprecated::aliases!(lab::info);

@@ -2,7 +2,6 @@
 
 /// The kind of thing that an ID names, such as a setting or a timer. Each kind has its own namespace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum NameKind {
     /// A setting of the lab, or the switch that enables a pothole (a planted bug).
     Setting,
@@ -205,7 +204,6 @@ impl Name {
     ///
     /// # Panics
     /// At compile time, if this is not a message.
-    #[doc(hidden)]
     pub const fn with_paper_name(self, paper_name: &'static str) -> Self {
         assert!(matches!(self.kind, NameKind::Message), "only a message has a paper name");
         Self { detail: NameDetails::Message { paper_name }, ..self }
@@ -213,30 +211,25 @@ impl Name {
 
     /// The name that [`Name::with_paper_name`] set, if any.
     /// Marks a setting that an engineer would ask about first, so that every story states it, even at its default.
-    #[doc(hidden)]
     pub const fn always_stated(self) -> Self {
         Self { is_always_stated: true, ..self }
     }
 
     /// See [`Name::always_stated`].
-    #[doc(hidden)]
     pub fn is_always_stated(&self) -> bool {
         self.is_always_stated
     }
 
     /// Marks a guarantee about a rate, whose violation builds up over a period instead of happening at one event.
-    #[doc(hidden)]
     pub const fn gradual(self) -> Self {
         Self { is_gradual: true, ..self }
     }
 
     /// See [`Name::gradual`].
-    #[doc(hidden)]
     pub fn is_gradual(&self) -> bool {
         self.is_gradual
     }
 
-    #[doc(hidden)]
     pub fn paper_name(&self) -> Option<&'static str> {
         match self.detail {
             NameDetails::Message { paper_name } => Some(paper_name),
@@ -393,5 +386,3 @@ impl Name {
 fn non_empty(text: &'static str) -> Option<&'static str> {
     (!text.is_empty()).then_some(text)
 }
-
-crate::deprecated::aliases!(names::name);

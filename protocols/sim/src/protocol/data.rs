@@ -37,31 +37,26 @@ pub trait Message: Clone + Debug + Serialize + Send + Sync + 'static {
     }
 
     /// A more specific name than its kind, by which a command can also select this message.
-    #[doc(hidden)]
     fn subtype(&self) -> Option<&str> {
         None
     }
 
     /// The body as JSON, if this is the message of a learner's program.
-    #[doc(hidden)]
     fn program_body(&self) -> Option<String> {
         None
     }
 
     /// The call by which a learner's program sent this message.
-    #[doc(hidden)]
     fn send_call(&self) -> Option<crate::debug::SendCall> {
         None
     }
 
     /// Describes the message's contents to the debugger.
-    #[doc(hidden)]
     fn write_body(&self, writer: &mut crate::debug::TreeWriter<'_>) {
         writer.serialize(self);
     }
 
     /// Mixes the message into `seed` for the trace hash. An override must return the same value, but may cache it.
-    #[doc(hidden)]
     #[inline]
     fn trace_digest(&self, mut seed: u64) -> u64 {
         crate::digest::mix_into_hash(&mut seed, self);
@@ -119,12 +114,10 @@ pub trait Timer: Copy + Eq + Debug + Send + Sync + 'static {
         false
     }
     /// Whether the timer generates background load, as a client's think time does. Nothing relies on when it fires.
-    #[doc(hidden)]
     fn is_load(self) -> bool {
         self.name() == "think"
     }
     /// The names of all the timers, if they are known.
-    #[doc(hidden)]
     fn all_names() -> &'static [&'static str] {
         &[]
     }

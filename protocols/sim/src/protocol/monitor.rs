@@ -114,30 +114,25 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
     fn on_majority(&mut self, _at: Time, _members: &[ActorId]) {}
 
     /// Whether the monitor is waiting for a call of [`Self::on_calm`].
-    #[doc(hidden)]
     fn awaits_calm(&self) -> bool {
         false
     }
 
     /// No fault is active, although nodes may be down. Any delayed message will have arrived by `from`.
-    #[doc(hidden)]
     fn on_calm(&mut self, _from: Time) {}
 
     /// Why `command` must have no effect, if it would break an assumption that the lab enforces.
-    #[doc(hidden)]
     fn refusal(&self, _at: Time, _command: &crate::command::Command) -> Option<String> {
         None
     }
 
     /// Whether the monitor needs [`Monitor::on_state`], which is otherwise not called.
-    #[doc(hidden)]
     fn watches_states(&self) -> bool {
         false
     }
 
     /// Called with an actor's state after every event that the actor survives. Returns the real CPU time that the call took, as
     /// a number of typical events.
-    #[doc(hidden)]
     fn on_state(
         &mut self,
         _at: Time,
@@ -163,7 +158,6 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
     fn on_due(&mut self, _at: Time, _report: &mut MonitorReport) {}
 
     /// The invariants for which the absence of a violation proves nothing at present.
-    #[doc(hidden)]
     fn doubts(&self) -> Vec<Doubt> {
         Vec::new()
     }
@@ -263,13 +257,11 @@ impl MonitorReport {
     }
 
     /// Stops the run, because the monitor can no longer judge it. The violations in this report still count.
-    #[doc(hidden)]
     pub fn halt_for(&mut self, error: LabError) {
         self.lab_error.get_or_insert_with(|| Box::new(error));
     }
 
     /// The error that was passed to [`Self::halt_for`].
-    #[doc(hidden)]
     pub fn lab_error(&self) -> Option<&LabError> {
         self.lab_error.as_deref()
     }
@@ -361,5 +353,3 @@ impl ClusterHealth {
         true
     }
 }
-
-crate::deprecated::aliases!(protocol::monitor);

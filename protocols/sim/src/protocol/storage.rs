@@ -45,7 +45,6 @@ impl<P: Protocol> Disk<P> {
     }
 
     /// The writes that a crash may lose, oldest first.
-    #[doc(hidden)]
     pub fn unsynced_writes(&self) -> impl Iterator<Item = &P::Write> {
         self.unsynced.iter()
     }
@@ -134,5 +133,3 @@ impl<P: Protocol> ProtocolTypedStorage<P> {
         &mut self.disks[usize::from(actor_index)]
     }
 }
-
-crate::deprecated::aliases!(protocol::storage);

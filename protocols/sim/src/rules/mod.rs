@@ -61,7 +61,6 @@ macro_rules! card {
 
 /// A record that an actor applied one of the protocol's rules during an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RuleFiring {
     /// The event during which the rule fired.
     pub event: EventId,
@@ -78,13 +77,11 @@ pub struct RuleFiring {
     /// The 1-based numbers of the lines that ran, in ascending order, if the rule called a user-written program. Otherwise empty.
     pub executed_program_line_numbers: Vec<u32>,
     /// What the decision was about, if the lab says so with [`Context::concerns`](crate::Context::concerns).
-    #[doc(hidden)]
     pub subjects: Vec<crate::subject::Subject>,
 }
 
 /// A lab's rule card: a summary of its protocol's roles, state and rules, like figure 2 of the Raft paper.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RuleCard {
     /// The lab's ID.
     pub lab_id: String,
@@ -108,7 +105,6 @@ impl RuleCard {
     }
 
     /// What the pothole with this ID does wrong, and how that does harm.
-    #[doc(hidden)]
     pub fn pothole_explanation(&self, id: &str) -> Option<&str> {
         self.pothole_explanations.iter().find(|(pothole, _)| pothole == id).map(|(_, text)| text.as_str())
     }
@@ -117,7 +113,6 @@ impl RuleCard {
 /// A variable in the protocol's state, such as Raft's `votedFor`, as listed in the lab's summary of the protocol (its
 /// [`RuleCard`]).
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StateVariable {
     /// The role that holds this variable.
     pub owner_role: String,
@@ -129,7 +124,6 @@ pub struct StateVariable {
 
 /// One rule of a protocol: an event handler, written as pseudocode.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Rule {
     /// The rule's ID, which the protocol's code passes to [`Context::rule`](crate::Context::rule).
     pub id: String,
@@ -156,7 +150,6 @@ impl Rule {
 
 /// A line of pseudocode.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PseudocodeLine {
     /// The correct line, with its indentation. Empty if the line exists only while a pothole (planted bug) is enabled.
     pub text: String,
@@ -166,7 +159,6 @@ pub struct PseudocodeLine {
 
 /// The change that a pothole (a planted bug) makes to a line of pseudocode.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct BuggyLineVariant {
     /// The ID of the pothole (planted bug) that makes this change.
     pub pothole_id: String,

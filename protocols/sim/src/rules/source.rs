@@ -4,7 +4,6 @@ use std::panic::Location;
 
 /// The source code of one lab. [`lab_sources!`](super::lab_sources) makes these.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct LabSource {
     /// The lab's ID.
     pub lab_id: &'static str,
@@ -22,7 +21,6 @@ impl LabSource {
 
 /// A Rust source file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SourceFile {
     /// The crate's short name and the path within the crate, such as `clocks/src/lock/service.rs`.
     pub path: &'static str,

@@ -31,7 +31,6 @@ pub struct Outline {
 
 /// A small picture before an item's label.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ItemIcon {
     /// A leader's crown.
     Leader,

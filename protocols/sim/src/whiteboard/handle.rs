@@ -72,7 +72,6 @@ impl Handle {
     }
 }
 
-#[doc(hidden)]
 impl DiagramItem {
     /// Makes the item draggable.
     #[must_use]
@@ -82,7 +81,6 @@ impl DiagramItem {
     }
 }
 
-#[doc(hidden)]
 impl Panel {
     /// The handles of the diagram's items.
     pub fn handles(&self) -> impl Iterator<Item = &Handle> {

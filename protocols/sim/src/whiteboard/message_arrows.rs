@@ -7,13 +7,11 @@ use crate::trace::EventKind;
 
 impl Swimlanes {
     /// The index of the lane whose heading selects `actor`.
-    #[doc(hidden)]
     pub fn lane_of(&self, actor: ActorId) -> Option<usize> {
         self.lanes.iter().position(|lane| lane.heading.actor() == Some(actor))
     }
 }
 
-#[doc(hidden)]
 impl TraceSoFar<'_> {
     /// The message that an actor was handling in `event`, even if it first waited for its disk.
     pub fn message_handled_in(&self, event: EventId) -> Option<MessageId> {

@@ -14,19 +14,14 @@ mod request;
 mod token_ring;
 mod trace_so_far;
 
-#[doc(hidden)]
 pub use brackets::{Bracket, Brackets};
-#[doc(hidden)]
 pub use composition::{Frame, ItemIcon, NestedSet, Outline};
 pub use diagrams::{
     Axis, Chart, Edge, Graph, GraphCard, GraphLayout, Grid, GridRow, IntervalBar, Lane, LaneArrow, MeterBar,
     Series, SeriesStyle, Swimlanes,
 };
-#[doc(hidden)]
 pub use handle::{Handle, HandleEdit, HandleUnit};
-#[doc(hidden)]
 pub use request::PanelRequest;
-#[doc(hidden)]
 pub use token_ring::{RingKey, RingToken, TokenChange, TokenRing};
 pub use trace_so_far::{TraceSoFar, Violation};
 
@@ -42,7 +37,6 @@ pub struct Whiteboard {
 
 /// One diagram with its title.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Panel {
     /// The heading that says what the diagram shows, such as `Partition p1`.
     pub title: String,
@@ -51,16 +45,12 @@ pub struct Panel {
     /// The diagram drawn below the title.
     pub diagram: Diagram,
     /// The name by which a lesson asks for the panel, such as `votes`. It never changes. Empty if the lab gave it none.
-    #[doc(hidden)]
     pub id: String,
     /// What a lesson may choose the panel to be about, each with the value that is shown, such as `slot` and `1`.
-    #[doc(hidden)]
     pub subjects: Vec<(&'static str, String)>,
     /// The lines round groups of the diagram's items.
-    #[doc(hidden)]
     pub outlines: Vec<Outline>,
     /// A sentence that says why the diagram is missing, if a program's code for it has failed.
-    #[doc(hidden)]
     pub error: Option<String>,
 }
 
@@ -79,7 +69,6 @@ impl Panel {
     }
 
     /// Sets the name by which a lesson asks for the panel.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_id(mut self, id: &str) -> Self {
         id.clone_into(&mut self.id);
@@ -87,7 +76,6 @@ impl Panel {
     }
 
     /// Declares a subject that the lab reads with [`TraceSoFar::subject`], and the value of it that the panel shows.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_subject(mut self, name: &'static str, shown: &dyn std::fmt::Display) -> Self {
         self.subjects.push((name, shown.to_string()));
@@ -100,13 +88,11 @@ impl Panel {
     }
 
     /// Draws a line round the items that have `word` among their [words](DiagramItem::with_words).
-    #[doc(hidden)]
     pub fn add_outline(&mut self, word: &str, label: DiagramItem) {
         self.outlines.push(Outline { label, word: word.to_owned() });
     }
 
     /// The labelled elements of the diagram, and the labels of its outlines.
-    #[doc(hidden)]
     pub fn items(&self) -> Vec<&DiagramItem> {
         let mut items = self.diagram.items();
         items.extend(self.outlines.iter().map(|outline| &outline.label));
@@ -116,7 +102,6 @@ impl Panel {
 
 /// The kinds of diagram.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum Diagram {
     /// A table of cells with optional pointers between the columns. It suits logs, the versions of keys, or what each node
     /// believes about the others.
@@ -133,22 +118,17 @@ pub enum Diagram {
     /// A consistent-hashing ring.
     Ring(HashRingView),
     /// A large consistent-hashing ring with labelled tokens and keys, which shows what a change of membership moved.
-    #[doc(hidden)]
     TokenRing(TokenRing),
     /// A row of cells with two brackets, which shows whether two quorums overlap.
-    #[doc(hidden)]
     Brackets(Box<Brackets>),
     /// Several diagrams to compare, side by side if they fit.
-    #[doc(hidden)]
     Frames(Vec<Frame>),
     /// Sets within sets, from the outermost to the innermost. They suit a hierarchy of guarantees.
-    #[doc(hidden)]
     NestedSets(Vec<NestedSet>),
 }
 
 /// How a diagram item is drawn. Do not rely on the style alone to convey meaning: the item's text must convey it too.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum ItemStyle {
     /// Drawn solid in a neutral colour, for something that is committed, current or alive.
     #[default]
@@ -181,7 +161,6 @@ impl ItemStyle {
 
 /// What happens when the user clicks an item.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ClickAction {
     /// A click does nothing beyond showing the item's tooltip.
     #[default]
@@ -196,7 +175,6 @@ pub enum ClickAction {
 
 /// A labelled element of a diagram: a cell, a bar, a pointer, a line in a box.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct DiagramItem {
     /// The item's label. In a cell or a row heading, a line break starts a second, smaller line.
     pub text: String,
@@ -207,26 +185,19 @@ pub struct DiagramItem {
     /// The action that a click on the item performs.
     pub click_action: ClickAction,
     /// Words by which a lesson's mark can find the item, besides those of its label and its headings.
-    #[doc(hidden)]
     pub words: Vec<String>,
     /// The event that the item stands for.
-    #[doc(hidden)]
     pub event: Option<EventId>,
     /// The traced message that an arrow stands for; see [`TraceSoFar::message_arrow`].
-    #[doc(hidden)]
     pub message: Option<MessageId>,
     /// Whether a cell is drawn without its box, or an arrow as a mere line, which cannot be mistaken for a message.
     /// A bare column pointer marks the middle of its column.
-    #[doc(hidden)]
     pub is_bare: bool,
     /// What dragging the item changes, if it can be dragged.
-    #[doc(hidden)]
     pub handle: Option<Box<Handle>>,
     /// Whether the item is the ghost of something that was deleted, with a line through its label.
-    #[doc(hidden)]
     pub is_struck_out: bool,
     /// The picture before the label.
-    #[doc(hidden)]
     pub icon: Option<ItemIcon>,
 }
 
@@ -257,7 +228,6 @@ impl DiagramItem {
     }
 
     /// Adds words, separated by spaces, by which a lesson's mark can find the item.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_words(mut self, words: &str) -> Self {
         self.words.extend(words.split_whitespace().map(str::to_owned));
@@ -265,7 +235,6 @@ impl DiagramItem {
     }
 
     /// Sets the event that the item stands for, so that a mark on that event finds it.
-    #[doc(hidden)]
     #[must_use]
     pub fn for_event(mut self, event: EventId) -> Self {
         self.event = Some(event);
@@ -273,7 +242,6 @@ impl DiagramItem {
     }
 
     /// Leaves out a cell's box or an arrow's head.
-    #[doc(hidden)]
     #[must_use]
     pub fn bare(mut self) -> Self {
         self.is_bare = true;
@@ -281,7 +249,6 @@ impl DiagramItem {
     }
 
     /// Draws a line through the label.
-    #[doc(hidden)]
     #[must_use]
     pub fn struck_out(mut self) -> Self {
         self.is_struck_out = true;
@@ -289,7 +256,6 @@ impl DiagramItem {
     }
 
     /// Puts a picture before the label.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_icon(mut self, icon: ItemIcon) -> Self {
         self.icon = Some(icon);
@@ -297,7 +263,6 @@ impl DiagramItem {
     }
 
     /// The actor that a click on the item selects.
-    #[doc(hidden)]
     pub fn actor(&self) -> Option<ActorId> {
         match self.click_action {
             ClickAction::SelectActor(actor) => Some(actor),

@@ -19,7 +19,6 @@ pub struct PanelRequest<'a> {
     pub start: Time,
 }
 
-#[doc(hidden)]
 impl<'a> TraceSoFar<'a> {
     /// Returns the same view of the trace, for a picture that a scene has asked for.
     #[must_use]

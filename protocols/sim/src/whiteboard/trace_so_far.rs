@@ -91,7 +91,6 @@ impl<'a> TraceSoFar<'a> {
     }
 
     /// Like [`TraceSoFar::facts`], but each fact also has the event in which it was reported.
-    #[doc(hidden)]
     pub fn facts_with_events<F: Fact>(
         &self,
         period: (Time, Time),
@@ -143,7 +142,6 @@ impl<'a> TraceSoFar<'a> {
     }
 
     /// Like [`TraceSoFar::messages`], but each message also has its ID.
-    #[doc(hidden)]
     pub fn messages_with_ids(
         &self,
         (from, to): (Time, Time),
@@ -160,7 +158,6 @@ impl<'a> TraceSoFar<'a> {
     }
 
     /// A message as of the moment being displayed, or `None` if it has not been sent by then.
-    #[doc(hidden)]
     pub fn message(&self, id: MessageId) -> Option<MessageArrow> {
         let arrow = self.trace.story.arrow(id)?;
         (arrow.sent_by < self.next_event_id && arrow.sent <= self.now).then(|| self.message_as_of_now(arrow))
@@ -176,7 +173,6 @@ impl<'a> TraceSoFar<'a> {
     }
 
     /// If `event` completes a disk sync, returns the event that requested the sync.
-    #[doc(hidden)]
     pub fn sync_request(&self, event: EventId) -> Option<EventRecord> {
         let synced = self.trace.event(event).filter(|record| record.kind == EventKind::DiskSynced)?;
         self.trace.event(synced.trigger)

@@ -306,7 +306,6 @@ pub struct WaitingPayload<'a, P: Protocol> {
     pub is_recent: bool,
 }
 
-#[doc(hidden)]
 impl<P: Protocol> World<P> {
     /// # Errors
     /// Returns a clause that names an active fault, if moves would not be the same without it.

@@ -1,7 +1,6 @@
 //! A running cluster: the kernel, plus one protocol's messages, disks and actor states.
 
 mod commands;
-#[doc(hidden)]
 pub mod isolation;
 mod monitoring;
 mod moves;
@@ -834,5 +833,3 @@ impl<P: Protocol> Running for World<P> {
 fn message_label_and_detail<M: Message>(message: &M) -> (String, String) {
     (message.label(), message.detail())
 }
-
-crate::deprecated::aliases!(world);

@@ -6,5 +6,4 @@ mod dynamo;
 mod open_loop;
 mod overload;
 mod pbft;
-mod replicated_log;
 mod two_phase_commit;

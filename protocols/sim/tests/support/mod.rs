@@ -68,7 +68,7 @@ macro_rules! first {
 #[macro_export]
 macro_rules! minimal {
     ($id:literal $(, parameters: $parameters:expr)? $(, verbs: $verbs:expr)?) => {
-        const ABOUT: sim::lab::About = sim::lab::About {
+        const ABOUT: sim::lab::LabDescription = sim::lab::LabDescription {
             id: $id,
             title: $id,
             subtitle: "a sketch",
@@ -86,13 +86,13 @@ macro_rules! minimal {
         fn potholes() -> &'static [sim::lab::Pothole] {
             &[]
         }
-        fn verbs() -> &'static [sim::lab::Verb] {
+        fn verbs() -> &'static [sim::lab::CommandSpec] {
             $crate::first!($($verbs)? , &[])
         }
-        fn measures() -> &'static [sim::lab::Measure] {
+        fn measures() -> &'static [sim::lab::MeasureSpec] {
             &[]
         }
-        fn claims(_: &sim::Parameters) -> Vec<sim::lab::Claim> {
+        fn claims(_: &sim::Parameters) -> Vec<sim::lab::GuaranteeClaim> {
             Vec::new()
         }
         fn measure(_: &sim::Trace, _: sim::Time) -> Vec<f64> {

@@ -50,5 +50,3 @@ impl GradientSum {
         std::array::from_fn(|index| self.values.get(index).copied().unwrap_or(0))
     }
 }
-
-crate::deprecated::aliases!(descent::gradient_sum);

@@ -41,8 +41,6 @@ fn divide_and_round(dividend: i64, divisor: i64) -> i64 {
     (dividend + dividend.signum() * divisor / 2) / divisor
 }
 
-crate::deprecated::aliases!(descent::learning);
-
 #[cfg(test)]
 mod tests {
     use super::super::model::{FIXED_POINT_SCALE, GROUND_TRUTH_WEIGHTS};

@@ -134,5 +134,3 @@ pub(super) fn format_step_count(count: u64) -> String {
 fn wire_size_bytes(sum: &GradientSum) -> u32 {
     40 + 8 * u32::try_from(sum.values.len()).unwrap_or_default()
 }
-
-crate::deprecated::aliases!(descent::message);

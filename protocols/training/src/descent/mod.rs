@@ -147,5 +147,3 @@ impl Protocol for DistributedTraining {
         (role == "server").then_some(Settings::SERVER_NODE)
     }
 }
-
-crate::deprecated::aliases!(descent);

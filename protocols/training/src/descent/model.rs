@@ -93,5 +93,3 @@ impl Model {
         loss(self.weights())
     }
 }
-
-crate::deprecated::aliases!(descent::model);

@@ -347,5 +347,3 @@ impl ParameterServer {
         self.partial_sums_by_step.retain(|step, _| *step >= oldest);
     }
 }
-
-crate::deprecated::aliases!(descent::server);

@@ -205,5 +205,3 @@ impl Settings {
         ]
     }
 }
-
-crate::deprecated::aliases!(descent::settings);

@@ -75,8 +75,6 @@ impl ServerDurableState {
     }
 }
 
-crate::deprecated::aliases!(descent::store);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -428,5 +428,3 @@ pub(super) fn reject_if_corrupt(
 
 // A ring splits the gradient into one chunk per worker, so the model needs a weight for each of up to eight workers.
 const _: () = assert!(WEIGHT_COUNT == 8, "each of up to eight workers has a part");
-
-crate::deprecated::aliases!(descent::worker);

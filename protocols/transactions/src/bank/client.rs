@@ -174,5 +174,3 @@ fn balances_to_value(balances: &[(Account, Coins)]) -> Value {
         |(account, coins): &(Account, Coins)| Value::List([account.to_value(), coins.to_value()].into());
     Value::List(balances.iter().map(pair).collect())
 }
-
-crate::deprecated::aliases!(bank::client);

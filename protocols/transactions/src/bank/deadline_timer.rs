@@ -43,5 +43,3 @@ pub(crate) fn keys_with_due_deadlines<K>(
     let cutoff = deadlines.iter().map(|(_, due)| *due).min().map_or(now, |earliest| earliest.max(now));
     deadlines.into_iter().filter(|(_, due)| *due <= cutoff).map(|(key, _)| key).collect()
 }
-
-crate::deprecated::aliases!(bank::deadline_timer);

@@ -187,8 +187,6 @@ pub(crate) fn violated_invariant_names(
     (0..all.len()).filter(broken).map(|index| all[index].name).collect()
 }
 
-crate::deprecated::aliases!(bank);
-
 #[cfg(test)]
 mod tests {
     use super::*;

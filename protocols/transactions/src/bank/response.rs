@@ -83,5 +83,3 @@ pub fn format_balances(balances: &[(Account, Coins)]) -> String {
 pub fn total_balance(balances: &[(Account, Coins)]) -> Coins {
     balances.iter().map(|(_, coins)| *coins).sum()
 }
-
-crate::deprecated::aliases!(bank::response);

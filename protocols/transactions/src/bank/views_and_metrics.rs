@@ -1,8 +1,8 @@
 //! Views and metrics shared by the labs: the total-money gauge, the log strip, and statistics over a trace.
 
 use super::Coins;
+use sim::kit::ResponseStats;
 use sim::kit::inspector::*;
-use sim::kit::{IntervalTracker, ResponseStats};
 use sim::view::Gauge;
 
 /// The maximum number of records shown per log. The newest are kept.
@@ -65,32 +65,3 @@ pub fn stats_and_reject_percent(trace: &Trace, end: Time) -> (ResponseStats, f64
         percent(trace.count_operations_with_outcome(OperationOutcome::Failed), answers.success_count());
     (answers, refused)
 }
-
-#[doc(hidden)]
-#[deprecated(note = "use `sim::kit::Intervals` with typed facts")]
-pub fn spans(trace: &Trace, end: Time, begins: &[&str], ends: &[&str]) -> Vec<u64> {
-    let mut intervals = IntervalTracker::default();
-    for fact in &trace.facts {
-        let Some(name) = fact.values.first() else { continue };
-        if begins.contains(&fact.name) {
-            intervals.open((fact.actor, name.clone()), fact.at);
-        } else if ends.contains(&fact.name) {
-            intervals.close((fact.actor, name.clone()), fact.at);
-        }
-    }
-    intervals.durations(end).map(|length| length.0).collect()
-}
-
-#[doc(hidden)]
-#[deprecated(note = "use `Trace::count_messages`")]
-pub fn messages(trace: &Trace, kinds: &[&str]) -> f64 {
-    trace.count_messages(kinds)
-}
-
-#[doc(hidden)]
-#[deprecated(note = "use `Trace::count_syncs`")]
-pub fn forced(trace: &Trace) -> f64 {
-    trace.count_syncs()
-}
-
-crate::deprecated::aliases!(bank::views_and_metrics);

@@ -88,5 +88,3 @@ impl<L: Fold> WriteAheadLog<L> {
         context.send_when_synced(self.pending_sync(), to, message);
     }
 }
-
-crate::deprecated::aliases!(bank::write_ahead_log);

@@ -100,8 +100,6 @@ pub fn insufficient_funds_text(balance: Coins) -> String {
     format!("no, there are only {balance} coins in both accounts together")
 }
 
-crate::deprecated::aliases!(household::account);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -141,5 +141,3 @@ impl WorkloadMix {
         )
     }
 }
-
-crate::deprecated::aliases!(household::generator);

@@ -19,5 +19,3 @@ pub use account::{
 pub use generator::{HouseholdWorkload, WorkloadMix};
 pub use request::TransactionRequest;
 pub(crate) use transaction_name::{transaction_name, transaction_number, with_transaction_names};
-
-crate::deprecated::aliases!(household);

@@ -183,8 +183,6 @@ impl fmt::Display for TransactionRequest {
     }
 }
 
-crate::deprecated::aliases!(household::request);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -67,5 +67,3 @@ pub fn accounts_table_panel(
     let legend = "Each entry names a transaction and its amount. A coloured balance is not final yet.";
     StatePanel::table("Accounts", legend, ["balance", "locked by", "latest entries"], rows)
 }
-
-crate::deprecated::aliases!(household::view);

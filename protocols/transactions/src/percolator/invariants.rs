@@ -40,5 +40,3 @@ pub enum Invariant {
     #[sometimes("a client gives up", when = Fact::Client(ClientFact::GaveUp { .. }))]
     SometimesClientGivesUp,
 }
-
-crate::deprecated::aliases!(percolator::invariants);

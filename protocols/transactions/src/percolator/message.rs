@@ -166,5 +166,3 @@ pub enum Message {
     #[asks]
     Settle { account: Account, what: Arc<str>, of: Timestamp, fate: TransactionStatus },
 }
-
-crate::deprecated::aliases!(percolator::message);

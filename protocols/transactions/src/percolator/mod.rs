@@ -145,5 +145,3 @@ impl Protocol for Percolator {
         sim::client::check_target_node(HouseholdClient::read(verb, args)?.node, 2..=1 + settings.workers)
     }
 }
-
-crate::deprecated::aliases!(percolator);

@@ -191,5 +191,3 @@ impl TimestampOracle {
         Ok(commit_timestamp)
     }
 }
-
-crate::deprecated::aliases!(percolator::oracle);

@@ -247,5 +247,3 @@ impl Settings {
         ]
     }
 }
-
-crate::deprecated::aliases!(percolator::settings);

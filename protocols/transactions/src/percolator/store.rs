@@ -119,5 +119,3 @@ impl DurableState {
         }
     }
 }
-
-crate::deprecated::aliases!(percolator::store);

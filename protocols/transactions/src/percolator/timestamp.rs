@@ -9,5 +9,3 @@ use serde::Serialize;
 #[display("{it}")]
 #[value(self.0)]
 pub struct Timestamp(pub u64);
-
-crate::deprecated::aliases!(percolator::timestamp);

@@ -591,5 +591,3 @@ impl Worker {
         }
     }
 }
-
-crate::deprecated::aliases!(percolator::worker);

@@ -59,5 +59,3 @@ pub enum Invariant {
     #[sometimes("a client gives up", when = Fact::Client(ClientFact::GaveUp { .. }))]
     SometimesClientGivesUp,
 }
-
-crate::deprecated::aliases!(saga::invariants);

@@ -270,5 +270,3 @@ impl SagaLog {
         &self.records
     }
 }
-
-crate::deprecated::aliases!(saga::log);

@@ -64,5 +64,3 @@ pub enum Message {
     #[bytes(48 + 12 * u32::try_from(balances.len()).unwrap_or(0))]
     Seen { client: ActorId, number: u64, balances: Arc<[(Account, Coins)]> },
 }
-
-crate::deprecated::aliases!(saga::message);

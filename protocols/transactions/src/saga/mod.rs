@@ -135,5 +135,3 @@ impl Protocol for Saga {
         (role == "orchestrator").then_some(Settings::ORCHESTRATOR)
     }
 }
-
-crate::deprecated::aliases!(saga);

@@ -137,5 +137,3 @@ impl IdempotencyKey {
         }
     }
 }
-
-crate::deprecated::aliases!(saga::order);

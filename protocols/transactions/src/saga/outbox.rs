@@ -166,5 +166,3 @@ impl Outbox {
 pub(super) fn orchestrator_low_water_mark(log: &SagaLog) -> OrderId {
     log.open.keys().next().copied().unwrap_or(OrderId(log.begun + 1))
 }
-
-crate::deprecated::aliases!(saga::outbox);

@@ -135,5 +135,3 @@ impl Settings {
         )]
     }
 }
-
-crate::deprecated::aliases!(saga::settings);

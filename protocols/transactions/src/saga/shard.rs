@@ -224,5 +224,3 @@ impl Shard {
         Self { id, placement, theatre_shows_and_seats, outbox: Outbox::from_log(log) }
     }
 }
-
-crate::deprecated::aliases!(saga::shard);

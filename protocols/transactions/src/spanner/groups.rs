@@ -68,8 +68,6 @@ impl LeaderCache {
     }
 }
 
-crate::deprecated::aliases!(spanner::groups);
-
 #[cfg(test)]
 mod tests {
     use super::*;

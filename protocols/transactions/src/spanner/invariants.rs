@@ -36,5 +36,3 @@ pub enum Invariant {
     #[sometimes("a client gives up", when = Fact::Client(ClientFact::GaveUp { .. }))]
     SometimesClientGivesUp,
 }
-
-crate::deprecated::aliases!(spanner::invariants);

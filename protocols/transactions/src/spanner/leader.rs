@@ -203,5 +203,3 @@ impl Leader {
         self.timestamp_wait_timer.set(Timer::TimestampWaitEnded, deadline, context);
     }
 }
-
-crate::deprecated::aliases!(spanner::leader);

@@ -120,8 +120,6 @@ impl DurableState {
     }
 }
 
-crate::deprecated::aliases!(spanner::log);
-
 #[cfg(test)]
 mod tests {
     use super::*;

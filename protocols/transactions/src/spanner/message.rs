@@ -173,5 +173,3 @@ fn format_writes(changes: &BalanceChanges) -> String {
     let writes = changes.iter().map(|(account, amount)| format!("{account} {:+}", amount.0));
     join_or_fallback(writes, ", ", "no writes in this group")
 }
-
-crate::deprecated::aliases!(spanner::message);

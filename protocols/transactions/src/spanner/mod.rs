@@ -155,5 +155,3 @@ impl Protocol for Spanner {
         sim::client::check_target_node(node, 1..=settings.group_layout().node_count())
     }
 }
-
-crate::deprecated::aliases!(spanner);

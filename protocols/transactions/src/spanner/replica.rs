@@ -413,5 +413,3 @@ None if let Some(until) = lease => format!("hears from no leader and asks for vo
         self.core.unsynced.send_after_sync(leader, Message::Stored { ballot, length, sent, idle }, context);
     }
 }
-
-crate::deprecated::aliases!(spanner::replica);

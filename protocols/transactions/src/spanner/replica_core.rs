@@ -151,5 +151,3 @@ fn describe_omitted_write(disk: &DurableState, at: Time, accounts: &[Account]) -
     let (txn, later) = versions.map(|it| (it.txn.to_string(), it.at)).chain(logged).find(|it| it.1 > at)?;
     Some(format!("; the result omits transaction “{txn}”, whose timestamp ({later}) is later"))
 }
-
-crate::deprecated::aliases!(spanner::replica_core);

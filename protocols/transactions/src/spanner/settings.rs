@@ -214,5 +214,3 @@ impl Settings {
         ]
     }
 }
-
-crate::deprecated::aliases!(spanner::settings);

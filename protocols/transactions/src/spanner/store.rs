@@ -63,5 +63,3 @@ impl MultiVersionStore {
         }
     }
 }
-
-crate::deprecated::aliases!(spanner::store);

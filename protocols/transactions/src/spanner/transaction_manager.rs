@@ -495,5 +495,3 @@ fn explain_presumed_abort(txn: &TransactionAttempt, asker: ActorId, context: &mu
 fn reply_to_client(txn: &TransactionAttempt, answer: AttemptResponse, context: &mut Context<'_>) {
     context.send(txn.client, Message::Reply { number: txn.number, answer });
 }
-
-crate::deprecated::aliases!(spanner::transaction_manager);

@@ -55,8 +55,6 @@ pub struct PreparedParticipantState {
     pub at: Time,
 }
 
-crate::deprecated::aliases!(spanner::txn);
-
 #[cfg(test)]
 mod tests {
     use super::*;

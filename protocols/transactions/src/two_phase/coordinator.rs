@@ -516,5 +516,3 @@ impl Coordinator {
         }
     }
 }
-
-crate::deprecated::aliases!(two_phase::coordinator);

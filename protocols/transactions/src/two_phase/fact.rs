@@ -185,5 +185,3 @@ fn describe_outcome_inquiry_response(id: TransactionId, commit: bool, is_finishe
 pub(super) fn format_changes(changes: &[BalanceChange]) -> String {
     join_with(changes.iter().map(|c| format!("{} {} → {}", c.account, c.before, c.after)), ", ")
 }
-
-crate::deprecated::aliases!(two_phase::fact);

@@ -75,5 +75,3 @@ pub enum Invariant {
     #[sometimes("an audit succeeds", when = Fact::Read { .. })]
     SometimesSuccessfulAudit,
 }
-
-crate::deprecated::aliases!(two_phase::invariants);

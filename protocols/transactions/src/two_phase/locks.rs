@@ -122,8 +122,6 @@ impl LockTable {
     }
 }
 
-crate::deprecated::aliases!(two_phase::locks);
-
 #[cfg(test)]
 mod tests {
     use super::*;

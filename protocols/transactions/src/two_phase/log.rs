@@ -184,5 +184,3 @@ impl TransactionLog {
         &self.records
     }
 }
-
-crate::deprecated::aliases!(two_phase::log);

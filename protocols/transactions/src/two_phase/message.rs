@@ -112,5 +112,3 @@ fn rejection_label(reason: RejectionReason) -> &'static str {
         _ => "rejected",
     }
 }
-
-crate::deprecated::aliases!(two_phase::message);

@@ -87,7 +87,6 @@ pub mod transaction;
 mod view;
 mod whiteboard;
 
-#[doc(hidden)]
 pub use exercises::NODE_EXERCISES;
 
 use crate::bank::{Bank, BankCustomer, Client, Fold};
@@ -186,5 +185,3 @@ impl Protocol for TwoPhaseCommit {
         coordinators.max_by_key(|(id, it)| (undecided(it), std::cmp::Reverse(*id))).map(|(id, _)| id)
     }
 }
-
-crate::deprecated::aliases!(two_phase);

@@ -243,5 +243,3 @@ impl Settings {
         self.ask * 2 + self.decide * 2 + self.resend + self.max_message_exchange_time()
     }
 }
-
-crate::deprecated::aliases!(two_phase::settings);

@@ -603,5 +603,3 @@ impl Shard {
         self
     }
 }
-
-crate::deprecated::aliases!(two_phase::shard);

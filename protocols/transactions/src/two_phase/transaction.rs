@@ -126,5 +126,3 @@ pub fn split_by_shard(
         false => [(one, part(Some(from), None)), (other, part(None, Some(to)))].into(),
     }
 }
-
-crate::deprecated::aliases!(two_phase::transaction);

@@ -39,7 +39,6 @@ pub use description::ProgramDescription;
 pub use live::MAX_PARALLEL_RUNS;
 pub use process::{Launcher, Process, ProcessInput, ProcessOutput};
 pub use recording::MAX_RECORDING_BYTES;
-#[doc(hidden)]
 pub use report::doubt_in_real_time;
 
 use history::ProcessHistory;
@@ -76,7 +75,6 @@ pub fn register_program(
 
 /// Like [`register_program`], for the fix of a program whose output `original` has recorded. A recording that is then made with
 /// [`with_recording`] has both builds, and the setting `build` chooses between them.
-#[doc(hidden)]
 pub fn register_fixed_program(
     original: &ProgramSource,
     description: &ProgramDescription,

@@ -207,5 +207,3 @@ fn show_section_buttons(
     });
     clicked
 }
-
-crate::deprecated::aliases!(panels::home);

@@ -96,7 +96,7 @@ fn a_watch_follows_the_playhead_and_a_bad_one_has_an_error() {
 #[test]
 fn playback_reads_the_values_only_now_and_then_and_a_pause_reads_them_at_once() {
     let mut state = counter();
-    state.pace.motion = crate::state::playback_speed::PlaybackDirection::Backwards;
+    state.pace.motion = crate::state::workbench::playback_speed::PlaybackDirection::Backwards;
     let mut moments = Vec::new();
     for millis in [250, 150, 50] {
         state.playback.jump_to(RunPosition::end_of(Time::millis(millis)));

@@ -105,7 +105,6 @@ impl EventPositionAndTimestamp {
 
 /// One step of a transaction, as input to a [`super::TransactionHistoryBuilder`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum MicroOpInput {
     /// Appends `value` to the list under `key`.
     Append { key: Value, value: Value },
@@ -138,7 +137,6 @@ pub struct TransactionInput {
 
 /// Why a [`super::TransactionHistoryBuilder`] rejected a transaction. The builder is left unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum TransactionHistoryError {
     /// Transaction `label` appends to a register or writes to a list. `does` ("appends to" or "writes") and `hold` ("registers"
     /// or "lists") are the words for the error message.
@@ -173,5 +171,3 @@ pub enum TransactionHistoryError {
     )]
     TooLarge { label: u64 },
 }
-
-crate::deprecated::aliases!(isolation::history::draft);

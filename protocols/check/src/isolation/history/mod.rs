@@ -70,7 +70,6 @@ pub enum ReadResult {
 
 /// One step of a transaction: a micro-operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(missing_docs, reason = "each variant's description explains its fields")]
 pub enum MicroOp {
     /// Appends an element to the list under `key`. `version` identifies the element: see [`TransactionHistory::version_value`].
     Append { key: u32, version: u32 },
@@ -367,5 +366,3 @@ impl TransactionHistory {
         self.micro_ops(txn).map(step).collect::<Vec<_>>().join(", ")
     }
 }
-
-crate::deprecated::aliases!(isolation::history);

@@ -247,5 +247,3 @@ impl fmt::Display for Anomaly {
         f.write_str(&self.name())
     }
 }
-
-crate::deprecated::aliases!(isolation::lattice::anomalies);

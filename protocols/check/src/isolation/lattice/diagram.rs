@@ -263,8 +263,6 @@ impl LayeredLayout {
     }
 }
 
-crate::deprecated::aliases!(isolation::lattice::diagram);
-
 #[cfg(test)]
 mod tests {
     use super::*;

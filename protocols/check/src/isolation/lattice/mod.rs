@@ -220,8 +220,6 @@ impl ModelStatuses {
     }
 }
 
-crate::deprecated::aliases!(isolation::lattice);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -455,5 +455,3 @@ impl Model {
         }
     }
 }
-
-crate::deprecated::aliases!(isolation::lattice::models);

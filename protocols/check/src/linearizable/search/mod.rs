@@ -524,5 +524,3 @@ impl<M: Model> LinearizabilitySearch<M> {
         self.last_linearization_path.extend(order.into_iter().rev());
     }
 }
-
-crate::deprecated::aliases!(linearizable::search);

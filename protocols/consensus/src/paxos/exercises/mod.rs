@@ -9,7 +9,6 @@ use super::{AcceptedValue, Actor, Ballot, PaxosNode, Slot, SlotValue};
 use sim::cases::{Call, NodeExercise};
 use sim::prelude::drawing::*;
 
-#[doc(hidden)]
 pub static NODE_EXERCISES: &[NodeExercise] = &[
     NodeExercise {
         id: "paxos-acceptor",

@@ -10,5 +10,4 @@ mod vote;
 use sim::cases::NodeExercise;
 
 /// The exercises on voting, AppendEntries and committing.
-#[doc(hidden)]
 pub static NODE_EXERCISES: &[NodeExercise] = &[vote::EXERCISE, append::EXERCISE, commit::EXERCISE];

@@ -14,7 +14,6 @@ use sim::prelude::drawing::*;
 use sim::protocol::Timer as _;
 use sim::trace::EventKind;
 
-#[doc(hidden)]
 pub static NODE_EXERCISES: &[NodeExercise] = &[NodeExercise {
     id: "2pc-recovery",
     title: "Be the recovering node",
