@@ -167,7 +167,8 @@ fn for_those_who_write_python_nodes() {
     let folder = Folder::new();
     write_files("first-node", &folder);
     follow("python", &folder, &[OK; 4]);
-    std::fs::write(folder.file("store.py"), page("protocols/yours/tests/data/async_store.py")).unwrap();
+    std::fs::write(folder.file("store.py"), page("protocols/programs/yours/tests/data/async_store.py"))
+        .unwrap();
     for line in [
         "potholes run yours --code gossip.py --set workload=broadcast --for 5s",
         "potholes run yours --code ids.py --set workload=unique-ids --for 5s",

@@ -37,7 +37,7 @@ fn assert_violated(report: &Value, guarantee: &str, reason: &str) {
 
 #[test]
 fn a_raft_without_snapshots_stays_within_the_limits() {
-    let raft = concat!(env!("CARGO_MANIFEST_DIR"), "/../protocols/yours/tests/data/raft.rhai");
+    let raft = concat!(env!("CARGO_MANIFEST_DIR"), "/../protocols/programs/yours/tests/data/raft.rhai");
     let length = testkit::pick_by_test_depth("3s", "30s");
     let report = run("--set workload=lin-kv --set clients=6", &["--code", raft, "--for", length], 0);
     assert_eq!(claim(&report, "linearizable")["holds"], true);

@@ -45,7 +45,7 @@ fn passes(lesson: &'static Lesson, program: Option<&str>) -> bool {
 fn the_last_stage_fails_the_known_raft_bugs() {
     let read = |name| {
         std::fs::read_to_string(format!(
-            "{}/../protocols/yours/tests/bugs/{name}",
+            "{}/../protocols/programs/yours/tests/bugs/{name}",
             env!("CARGO_MANIFEST_DIR")
         ))
         .unwrap()

@@ -14,19 +14,19 @@ macro_rules! examples {
 
 examples! {
     lessons: "lessons/src/example.md",
-    catalog: "protocols/catalog/src/example.md",
-    clocks: "protocols/clocks/src/example.md",
+    catalog: "protocols/labs/catalog/src/example.md",
+    clocks: "protocols/labs/clocks/src/example.md",
     conformance: "protocols/conformance/src/example.md",
-    consensus: "protocols/consensus/src/example.md",
-    derive: "protocols/derive/src/example.md",
-    membership: "protocols/membership/src/example.md",
-    replication: "protocols/replication/src/example.md",
-    resilience: "protocols/resilience/src/example.md",
+    consensus: "protocols/labs/consensus/src/example.md",
+    derive: "protocols/sim/derive/src/example.md",
+    membership: "protocols/labs/membership/src/example.md",
+    replication: "protocols/labs/replication/src/example.md",
+    resilience: "protocols/labs/resilience/src/example.md",
     run: "protocols/run/src/example.md",
-    sharding: "protocols/sharding/src/example.md",
-    training: "protocols/training/src/example.md",
-    transactions: "protocols/transactions/src/example.md",
-    yours: "protocols/yours/src/example.md",
+    sharding: "protocols/labs/sharding/src/example.md",
+    training: "protocols/labs/training/src/example.md",
+    transactions: "protocols/labs/transactions/src/example.md",
+    yours: "protocols/programs/yours/src/example.md",
 }
 
 #[test]

@@ -79,25 +79,12 @@ impl Workspace {
         self.member_folders_and_manifests.iter().map(of).collect()
     }
 
-    /// The protocol families, which are the crates under `protocols` that contain labs.
+    /// The crates that contain labs.
     fn protocol_crates_with_labs(&self) -> BTreeSet<String> {
-        let layers = [
-            "derive",
-            "shorten",
-            "signatures",
-            "sim",
-            "check",
-            "workload",
-            "glossary",
-            "catalog",
-            "run",
-            "conformance",
-        ];
-        let protocols = self
-            .member_folders_and_manifests
-            .iter()
-            .filter_map(|(folder, _)| folder.strip_prefix("protocols/"));
-        protocols.filter(|name| !layers.contains(name)).map(str::to_owned).collect()
+        let folders = self.member_folders_and_manifests.iter().map(|(folder, _)| folder);
+        let labs = folders.filter_map(|folder| folder.strip_prefix("protocols/labs/"));
+        let families = labs.filter(|name| !name.contains('/') && !["catalog", "glossary"].contains(name));
+        families.chain(["yours"]).map(str::to_owned).collect()
     }
 }
 

@@ -1,4 +1,4 @@
-//! `potholes node`, from the command line to its output files. The behaviour of node programs is tested in `app/node`.
+//! `potholes node`, from the command line to its output files. The behaviour of node programs is tested in `app/external/node`.
 
 #![cfg(unix)]
 
@@ -12,7 +12,7 @@ use crate::support::{Folder, say_if};
 
 /// Runs a command line in which `{programs}` stands for the test programs' folder.
 fn said(line: &str) -> (u8, String, String) {
-    let programs = concat!(env!("CARGO_MANIFEST_DIR"), "/node/tests/programs");
+    let programs = concat!(env!("CARGO_MANIFEST_DIR"), "/external/node/tests/programs");
     let words: Vec<String> = line.split(' ').map(|word| word.replace("{programs}", programs)).collect();
     let said = say_if(&words.iter().map(String::as_str).collect::<Vec<_>>(), false);
     (said.code, said.out, said.err)
@@ -50,7 +50,7 @@ fn maelstrom_command_lines_are_accepted() {
 
 /// Runs `potholes node --json` on the test program `alone.py` in `folder`, and returns the exit code and the report.
 fn run_in_folder(folder: &Folder, options: &str) -> (Option<i32>, Value) {
-    let program = concat!(env!("CARGO_MANIFEST_DIR"), "/node/tests/programs/alone.py");
+    let program = concat!(env!("CARGO_MANIFEST_DIR"), "/external/node/tests/programs/alone.py");
     let output = Command::new(env!("CARGO_BIN_EXE_potholes"))
         .args([
             "node",

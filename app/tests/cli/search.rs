@@ -139,7 +139,7 @@ fn a_guarantee_that_the_settings_do_not_offer_is_not_said_to_hold() {
 
 #[test]
 fn a_requirement_that_cannot_be_checked_is_undecided_in_every_command() {
-    let program = concat!(env!("CARGO_MANIFEST_DIR"), "/../protocols/yours/src/programs/proxy.rhai");
+    let program = concat!(env!("CARGO_MANIFEST_DIR"), "/../protocols/programs/yours/src/programs/proxy.rhai");
     let options = [
         "yours",
         "-w",

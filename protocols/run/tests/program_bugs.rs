@@ -1,4 +1,4 @@
-//! The search, measured against known one-line bugs in Raft and Multi-Paxos programs (`protocols/yours/tests/bugs`).
+//! The search, measured against known one-line bugs in Raft and Multi-Paxos programs (`protocols/programs/yours/tests/bugs`).
 
 use run::Run;
 use run::failure_search::{FailureSearch, SearchGoal, run_until_violation};
@@ -20,7 +20,7 @@ const HARDEST: &str = "stale-append-reply";
 
 /// Reads a file from the tests of the `yours` lab.
 fn read(path: &str) -> String {
-    std::fs::read_to_string(format!("{}/../yours/tests/{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
+    std::fs::read_to_string(format!("{}/../programs/yours/tests/{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
 /// One block of `bugs.txt`, in one language.

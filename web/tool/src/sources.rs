@@ -28,11 +28,12 @@ pub fn collect_lab_sources(root: &Path) -> Result<Vec<DistFile>> {
         else {
             continue;
         };
+        let above_crate = src.ancestors().nth(2).unwrap_or(&protocols);
         let own = rust().filter(|path| path.starts_with(folder));
         let shared = rust().filter(|path| path.starts_with(src) && is_shared(path));
         let mut texts = Vec::new();
         for path in own.chain(shared) {
-            let name = path.strip_prefix(&protocols).unwrap_or(path).to_string_lossy().replace('\\', "/");
+            let name = path.strip_prefix(above_crate).unwrap_or(path).to_string_lossy().replace('\\', "/");
             texts.push((name, read_text(path)?));
         }
         let name = format!(

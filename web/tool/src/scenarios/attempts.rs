@@ -158,7 +158,7 @@ fn fail_and_repair(
 }
 
 fn repair_passes(env: &TestEnvironment<'_>) -> Result<()> {
-    let causal = include_str!("../../../../protocols/yours/algorithms/causal-broadcast.py");
+    let causal = include_str!("../../../../protocols/programs/yours/algorithms/causal-broadcast.py");
     fail_and_repair(env, "causal-broadcast.2", causal, ("stamp[node] > self.vector[node]", "False"))?;
     if !testkit::is_deep_test_run() {
         return Ok(());

@@ -39,7 +39,7 @@ fn example(name: &str) -> PathBuf {
     // The tests are in `PROFILE/build/PACKAGE/HASH/out`.
     let mut profile = tests.ancestors().nth(5).unwrap().to_owned();
     if std::env::var_os("CARGO_BUILD_BUILD_DIR").is_some() {
-        let root = PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."));
+        let root = PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."));
         let target = std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into());
         profile = root.join(target).join(profile.file_name().unwrap());
     }

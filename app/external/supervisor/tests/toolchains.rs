@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 
 /// A path in the workspace's `tests/programs`.
 pub fn sample(path: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/programs").join(path)
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/programs").join(path)
 }
 
 /// A path for a file that a test creates.
