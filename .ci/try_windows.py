@@ -132,7 +132,7 @@ def grade(potholes: str, folder: Path, programs: dict[str, str], *options: str) 
 
 
 def try_runaways(potholes: str, folder: Path) -> None:
-    rows = [row.split(" | ", 2) for row in (ROOT / "app/tests/runaways.txt").read_text(encoding="utf-8").splitlines()]
+    rows = [row.split(" | ", 2) for row in (ROOT / "app/tests/cli/runaways.txt").read_text(encoding="utf-8").splitlines()]
     runaways = {f"{name}.rhai": (reason, program) for name, reason, program in rows}
     runaways["nested.py"] = ("too deeply nested", RECURSION)
     results = grade(potholes, folder, {name: program for name, (_, program) in runaways.items()})

@@ -1,6 +1,6 @@
 //! The app's fonts and icon.
 //!
-//! This crate is internal to Potholes, and a lab does not need it. A lab chooses its icons with `sim::roster`, and draws with
+//! This crate is internal to Potholes, and a lab does not need it. A lab chooses its icons with `sim::lab::roster`, and draws with
 //! `sim::whiteboard`.
 //!
 //! `fonts/make.py` subsets the fonts to the characters in use. They are licensed under the SIL Open Font License, which is

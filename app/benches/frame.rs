@@ -259,7 +259,7 @@ fn window_at(settings: &[&str], commands: &[&str], end: Time, at: Time) -> App {
     }
     run.end = end;
     run.commands =
-        commands.iter().filter_map(|text| run::text_format::parse_timed_command(text).ok()).collect();
+        commands.iter().filter_map(|text| run::format::text_format::parse_timed_command(text).ok()).collect();
     let mut saved = SavedState::default();
     saved.layout.first = false;
     saved.layout.reveal_all_panels();

@@ -2,8 +2,8 @@
 //!
 //! The canvas and the timeline draw through a [`CausalFilter`]. Without one, everything is drawn normally.
 
-use run::causal_cone::{CausalCone, CausalRelation};
-use sim::timeline_data::{MessageArrow, MessageOutcome, OperationRecord};
+use run::explain::causal_cone::{CausalCone, CausalRelation};
+use sim::trace::timeline_data::{MessageArrow, MessageOutcome, OperationRecord};
 use sim::{ActorId, EventId, Time};
 
 /// How a [`CausalFilter`] draws an event, message or operation.

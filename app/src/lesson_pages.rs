@@ -6,11 +6,11 @@ mod illustration;
 use std::fmt::Write;
 
 use lessons::condition::ConditionEventWindow;
-use lessons::notes::Note;
-use lessons::prose::{Paragraph, RenderedProseSpan};
+use lessons::format::notes::Note;
+use lessons::format::prose::{Paragraph, RenderedProseSpan};
 use lessons::scene::{MarkedPhrase, Passage};
 use lessons::{Lesson, StepPhase};
-use run::export::escape_markup;
+use run::format::export::escape_markup;
 use run::{Playback, Run};
 
 use crate::action::{LessonAction, UiAction};
@@ -123,7 +123,9 @@ fn question(course: &ActiveLesson) -> String {
     if let Some(prediction) = &course.current_step().predict {
         let _ =
             writeln!(html, "<p><strong>Predict:</strong> {}</p>\n<ul>", escape_markup(&prediction.question));
-        for index in lessons::guessability::choice_display_order(course.lesson(), course.current_step()) {
+        for index in
+            lessons::check::guessability::choice_display_order(course.lesson(), course.current_step())
+        {
             let _ = writeln!(html, "<li>{}</li>", escape_markup(&prediction.choices[index].text));
         }
         html.push_str("</ul>\n");
@@ -168,7 +170,7 @@ fn note_as_html(note: &Note, lesson: &Lesson, playback: &Playback) -> Result<Str
         let _ = writeln!(
             html,
             "<p class=\"source\"><a href=\"./#{}\">{}</a>. {}</p>",
-            escape_markup(run::link::url_payload(&counterexample.play(lesson)?.shareable_link())),
+            escape_markup(run::format::link::url_payload(&counterexample.play(lesson)?.shareable_link())),
             escape_markup(&counterexample.cause(lesson)),
             render(&counterexample.then),
         );

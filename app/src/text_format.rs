@@ -37,9 +37,13 @@ pub(crate) fn violation_name(result: &check::check::GuaranteeResult) -> String {
     if is_read_of_unwritten_value(result) {
         return "Read of unwritten value".to_owned();
     }
-    let basic = result.evidence.as_ref().and_then(|proof| run::guarantees::basic_anomaly(&proof.sentence));
-    let usual =
-        || run::guarantees::describe_standard_guarantee(result.guarantee.name()).violation_name.into_owned();
+    let basic =
+        result.evidence.as_ref().and_then(|proof| run::verdict::guarantees::basic_anomaly(&proof.sentence));
+    let usual = || {
+        run::verdict::guarantees::describe_standard_guarantee(result.guarantee.name())
+            .violation_name
+            .into_owned()
+    };
     basic.map_or_else(usual, str::to_owned)
 }
 

@@ -3,23 +3,23 @@
 #[path = "../../lessons/tests/support/repairs.rs"]
 mod repairs;
 
-use lessons::assignment::includes;
+use lessons::assignment::format::includes;
+use lessons::assignment::format::practice::{built_in_problems, built_in_text};
+use lessons::assignment::format::scenarios::Requirement;
+use lessons::assignment::format::scheme::DEFAULT_POINTS;
 use lessons::assignment::judge::Judge;
-use lessons::assignment::practice::{built_in_problems, built_in_text};
-use lessons::assignment::scenarios::Requirement;
-use lessons::assignment::scheme::DEFAULT_POINTS;
-use lessons::assignment::task::Task;
-use lessons::project::{STAGES, Stage};
+use lessons::assignment::judge::task::Task;
+use lessons::library::project::{STAGES, Stage};
 use lessons::{Assignment, Lesson, LessonSession, StepPhase};
 use potholes::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use potholes::state::State;
 use potholes::state::learning::lesson::ActiveLesson;
 use potholes::state::storage::saved_state::SavedState;
-use run::failure_search::SearchBudget;
+use run::search::failure_search::SearchBudget;
 use run::{Playback, Run};
 use serde_json::Value;
 use sim::RunPosition;
-use sim::code::files;
+use sim::lab::code::files;
 use testkit::sample_unless_deep;
 
 use crate::support::{Folder, say_if};

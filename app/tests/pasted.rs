@@ -3,7 +3,7 @@
 use potholes::cli::{EXIT_INVALID_REQUEST, EXIT_OK};
 use potholes::state::State;
 use potholes::state::storage::saved_state::SavedState;
-use run::pasted_link::{self, ExtractLinkError};
+use run::format::pasted_link::{self, ExtractLinkError};
 use run::{Playback, Run};
 use serde_json::Value;
 use sim::RunPosition;
@@ -146,7 +146,7 @@ fn forms(words: &str) -> Vec<(&'static str, String)> {
 
 #[test]
 fn every_form_gives_back_the_link_with_its_options() {
-    let (run, assignment) = (link(&run()), lessons::link_encoding::encode_text_for_url(HOMEWORK));
+    let (run, assignment) = (link(&run()), lessons::format::link_encoding::encode_text_for_url(HOMEWORK));
     let mut misread = Vec::new();
     for words in [
         run.clone(),
@@ -167,8 +167,11 @@ fn every_form_gives_back_the_link_with_its_options() {
 
 #[test]
 fn a_link_may_be_wrapped_at_any_width() {
-    let words =
-        format!("{}&assignment={}", link(&run()), lessons::link_encoding::encode_text_for_url(HOMEWORK));
+    let words = format!(
+        "{}&assignment={}",
+        link(&run()),
+        lessons::format::link_encoding::encode_text_for_url(HOMEWORK)
+    );
     for width in 30..testkit::pick_by_test_depth(50, 200) {
         for separator in ["\n", "\r\n> ", " ", " > "] {
             let text = format!("{}{separator}Ada", wrap(&format!("{PAGE}?r={words}"), width, separator));
@@ -215,7 +218,8 @@ fn two_runs_in_one_mail_are_refused_but_a_quoted_assignment_is_ignored() {
     let (mine, other) = (link(&run()), link(&other));
     let two = format!("{PAGE}#{mine}\nor {}", safe_link(&format!("{PAGE}#{other}")));
     assert_eq!(pasted_link::extract_link(&two), Err(ExtractLinkError::MultipleLinks(2)));
-    let quoted = format!("\n\n> {PAGE}#assignment={}", lessons::link_encoding::encode_text_for_url(HOMEWORK));
+    let quoted =
+        format!("\n\n> {PAGE}#assignment={}", lessons::format::link_encoding::encode_text_for_url(HOMEWORK));
     assert_eq!(pasted_link::extract_link(&format!("{PAGE}#{mine}{quoted}")), Ok(format!("#{mine}")));
     assert!(matches!(
         pasted_link::extract_link(&format!("{PAGE}#{}{quoted}", &mine[..40])),
@@ -228,7 +232,7 @@ fn a_damaged_run_does_not_open_as_its_assignment() {
     let text = format!(
         "{PAGE}#{}&assignment={}",
         &link(&run())[..50],
-        lessons::link_encoding::encode_text_for_url(HOMEWORK)
+        lessons::format::link_encoding::encode_text_for_url(HOMEWORK)
     );
     assert_eq!(say_if(&["replay", &text], false).code, EXIT_INVALID_REQUEST);
     assert!(window().open_link_or_run_text(&text).is_err());

@@ -312,7 +312,7 @@ fn a_solved_problem_and_a_draft_load_from_storage_and_from_a_progress_file() {
 
     let written = read_json(&file);
     let draft = written["programs"]["draft of lesson causal-broadcast#rule"]["run"].as_str().unwrap();
-    let problem = lessons::assignment::practice::built_in_text("design-shopping-cart").unwrap();
+    let problem = lessons::assignment::format::practice::built_in_text("design-shopping-cart").unwrap();
     let title = lessons::Assignment::parse("problem.md", problem).unwrap().title;
     for state in [restored, loaded] {
         assert_eq!(state.restorable_program_draft(), Some(draft));

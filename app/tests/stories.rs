@@ -5,8 +5,8 @@ use potholes::state::failures::headline::VerdictHeadline;
 use potholes::state::pages::gallery::all_gallery_failures;
 use potholes::theme::Verdict;
 use run::Playback;
-use run::diagram::MessageDiagram;
-use run::scene::{FigureContent, Target};
+use run::pictures::diagram::MessageDiagram;
+use run::pictures::scene::{FigureContent, Target};
 use run::story::Story;
 use serde_json::Value;
 use sim::RunPosition;
@@ -101,7 +101,7 @@ fn the_marks_of_a_run_with_random_faults_are_events_of_that_run() {
         let mut run = run::Run::new(catalog::lab("chain").unwrap());
         run.parameters.assign("ok_from_head=on").unwrap();
         run.seed = seed;
-        run.chaos = sim::chaos::ChaosLevel::Medium;
+        run.chaos = sim::command::chaos::ChaosLevel::Medium;
         run.end = sim::Time::millis(3_000);
         run
     });

@@ -7,7 +7,7 @@
 mod challenge;
 
 use challenge::Challenge;
-use run::failure_search::{FailureSearch, SearchBudget};
+use run::search::failure_search::{FailureSearch, SearchBudget};
 use std::error::Error;
 
 /// A search uses the seeds that follow its own, so independent searches need distant ones.

@@ -13,47 +13,26 @@
 #![doc = include_str!("example.md")]
 
 pub mod assignment;
-mod bundled;
 pub mod check;
-mod command;
 pub mod condition;
-pub mod draft;
-pub mod editions;
 pub mod exercise;
-mod extras;
-pub mod file;
-pub mod folder;
-pub mod guessability;
-mod handle;
-mod header;
+pub mod format;
 pub mod history_editor;
-pub mod lecture;
-pub mod link_encoding;
-mod markdown;
-mod multi_lab;
-pub mod notes;
-mod orders;
-pub mod project;
-mod proof;
-pub mod prose;
-pub mod recordings;
+pub mod library;
 pub mod scene;
 pub mod session;
-pub mod staged_challenges;
-pub mod step_references;
-mod suggestions;
 pub mod task;
-pub mod text_decoding;
-pub mod warnings;
 
 pub use assignment::Assignment;
-pub use bundled::register_lessons;
 pub use condition::Condition;
-pub use file::{AnswerChoice, Hint, HintKind, Lesson, LessonFileError, LessonStep, PredictionQuestion};
-pub use folder::{CourseFileKind, LessonFolder};
-pub use handle::LessonHandle;
+pub use format::file::{
+    AnswerChoice, Hint, HintKind, Lesson, LessonFileError, LessonStep, PredictionQuestion,
+};
+pub use format::suggestions::{closest_match, unknown_word_message};
+pub use library::bundled::register_lessons;
+pub use library::folder::{CourseFileKind, LessonFolder};
+pub use library::handle::LessonHandle;
 pub use session::{LessonSession, StepPhase, StepPhaseChange};
-pub use suggestions::{closest_match, unknown_word_message};
 
 use run::sorting::SharedSort;
 use std::sync::{LazyLock, OnceLock};
@@ -228,9 +207,9 @@ const BUILT_IN_LESSON_TEXTS: &[(&str, &str)] = &[
 static ALL_LESSONS: LazyLock<Vec<Lesson>> = LazyLock::new(|| {
     BUILT_IN_LESSON_TEXTS
         .iter()
-        .filter(|(id, _)| bundled::find_bundled_lesson(id).is_none())
+        .filter(|(id, _)| library::bundled::find_bundled_lesson(id).is_none())
         .filter_map(|(id, _)| find(id))
-        .chain(bundled::bundled_lessons())
+        .chain(library::bundled::bundled_lessons())
         .cloned()
         .collect()
 });
@@ -254,7 +233,8 @@ pub fn set_lesson_text_lookup(source: LessonTextLookup) {
 
 /// Whether a built-in or [bundled](register_lessons) lesson has this ID, even if its text has not been [supplied](set_lesson_text_lookup) yet.
 pub fn lesson_exists(id: &str) -> bool {
-    BUILT_IN_LESSON_TEXTS.iter().any(|(name, _)| *name == id) || bundled::find_bundled_lesson(id).is_some()
+    BUILT_IN_LESSON_TEXTS.iter().any(|(name, _)| *name == id)
+        || library::bundled::find_bundled_lesson(id).is_some()
 }
 
 /// All built-in lessons, ordered by learning path, followed by those added with [`register_lessons`].
@@ -271,7 +251,7 @@ pub fn lessons_on_learning_path(path: &str) -> Vec<&'static Lesson> {
 
 /// Looks up a lesson by its ID, among the built-in lessons and those added with [`register_lessons`].
 pub fn find(id: &str) -> Option<&'static Lesson> {
-    if let Some(bundled) = bundled::find_bundled_lesson(id) {
+    if let Some(bundled) = library::bundled::find_bundled_lesson(id) {
         return Some(bundled);
     }
     let index = BUILT_IN_LESSON_TEXTS.iter().position(|(name, _)| *name == id)?;

@@ -1,7 +1,7 @@
 //! A test's `aim:` line. The project's tests show each situation catching a bug in a replicated system.
 
 use lessons::Assignment;
-use run::failure_search::Situation;
+use run::search::failure_search::Situation;
 use sim::ProgramSource;
 
 /// Returns the manual's example, with `lines` in place of its search.

@@ -1,8 +1,9 @@
 //! Conditions, lessons and assignments accept both an ID and its alias, and both the released and the current wording of a text.
 
 use lessons::assignment::{Grade, Grader};
+use lessons::check::{self, warnings};
 use lessons::condition::ConditionEventWindow;
-use lessons::{Assignment, Condition, Lesson, check, warnings};
+use lessons::{Assignment, Condition, Lesson};
 use run::{Playback, PlaybackProgress, Run};
 use sim::{RunPosition, Time};
 
@@ -185,8 +186,9 @@ fn assignment(header: &str) -> Assignment {
 fn grade(assignment: &Assignment, settings: &[&str], commands: &[&str]) -> Grade {
     let mut run = assignment.given.as_ref().unwrap().run.clone();
     settings.iter().for_each(|setting| run.parameters.assign(setting).unwrap());
-    run.commands
-        .extend(commands.iter().map(|command| run::text_format::parse_timed_command(command).unwrap()));
+    run.commands.extend(
+        commands.iter().map(|command| run::format::text_format::parse_timed_command(command).unwrap()),
+    );
     run.sort_commands();
     let mark = Grader::new(assignment, &run, RunPosition::START).grade_to_completion();
     let submitted = Run::from_link(&run.to_link(RunPosition::START, None), catalog::LABS).unwrap().run;

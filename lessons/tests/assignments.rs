@@ -1,12 +1,13 @@
 //! Variants, points, deadlines and hidden solutions, and the ready-made assignments.
 
 use lessons::Assignment;
-use lessons::assignment::deadline::{Lateness, parse_timestamp};
-use lessons::assignment::key::Key;
-use lessons::assignment::scheme::format_points;
-use lessons::assignment::score::finish;
-use lessons::assignment::variants::personalize;
-use lessons::assignment::{audit, leaks, ready};
+use lessons::assignment::audit::{self, leaks};
+use lessons::assignment::format::deadline::{Lateness, parse_timestamp};
+use lessons::assignment::format::scheme::format_points;
+use lessons::assignment::format::variants::personalize;
+use lessons::assignment::marking::key::Key;
+use lessons::assignment::marking::score::finish;
+use lessons::assignment::ready;
 use sim::RunPosition;
 
 const TASK: &str = "---
@@ -104,7 +105,7 @@ fn the_run_the_milestones_and_the_exercises_add_up() {
         let own = variant(TASK, "ada", &[answer.to_owned()]);
         let mut run = own.solution.clone().unwrap().run;
         // A third fault breaks the rules, which forfeits partial credit too.
-        run.commands.push(run::text_format::parse_timed_command("150ms pause n1").unwrap());
+        run.commands.push(run::format::text_format::parse_timed_command("150ms pause n1").unwrap());
         run.commands.truncate(commands);
         let score = own.score(&run, RunPosition::START, &finish);
         let (grade, credit) = (score.grade(), score.credit());
@@ -127,12 +128,12 @@ fn a_program_earns_credit_for_the_runs_it_survives_and_gets_the_one_it_fails() {
     let score = assignment.score(&run, RunPosition::START, &finish);
     let (grade, credit) = (score.grade(), score.credit());
     assert_eq!(credit, 0.25, "{grade:?}");
-    let link = run::pasted_link::extract_link(&grade.remarks[0]).unwrap();
+    let link = run::format::pasted_link::extract_link(&grade.remarks[0]).unwrap();
     let failed = run::Run::from_link(&link, catalog::labs()).unwrap().run;
     assert!(grade.why[0].contains(&format!("(seed {})", failed.seed)));
-    let mut replay = run::failure_search::ExecutionUntilViolation::new(
+    let mut replay = run::search::failure_search::ExecutionUntilViolation::new(
         failed,
-        run::failure_search::SearchGoal::AnyViolation,
+        run::search::failure_search::SearchGoal::AnyViolation,
     );
     while !replay.advance_and_check_done(100_000) {}
     assert!(grade.why[0].ends_with(&replay.violation().unwrap().sentence));

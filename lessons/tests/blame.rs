@@ -1,8 +1,9 @@
 //! An error in an assignment's own code is reported as the teacher's, and a goal needs a real violation.
 
 use lessons::Assignment;
-use lessons::assignment::score::{Score, finish};
-use lessons::assignment::{Grader, lab_errors};
+use lessons::assignment::Grader;
+use lessons::assignment::audit::lab_errors;
+use lessons::assignment::marking::score::{Score, finish};
 use run::report::execute_run;
 use run::{Playback, Run};
 use sim::{ProgramSource, RunPosition};
@@ -102,7 +103,7 @@ fn nothing_holds_after_the_checker_has_raised() {
         let text =
             ping(TASKS[0], "return None if last else 'ping'", checker).replace("think=100ms", "load=off");
         let (_, mut run) = with_program(&text, &node("reply(r)"));
-        run.commands.push(run::text_format::parse_timed_command("10ms ping c1").unwrap());
+        run.commands.push(run::format::text_format::parse_timed_command("10ms ping c1").unwrap());
 
         let report = execute_run(&run);
         assert_eq!(report.exit_code(), 3, "{checker}");
@@ -182,7 +183,8 @@ fn a_pinned_request_neither_breaks_liveness_nor_keeps_it_during_a_fault() {
         );
         let assignment = Assignment::parse("x.md", &text).unwrap();
         let mut run = assignment.given.as_ref().unwrap().run.clone();
-        run.commands.extend(commands.iter().map(|text| run::text_format::parse_timed_command(text).unwrap()));
+        run.commands
+            .extend(commands.iter().map(|text| run::format::text_format::parse_timed_command(text).unwrap()));
         Grader::new(&assignment, &run, RunPosition::end_of(run.end)).grade_to_completion().done
     };
     let pinned = "2s put c1 x=2 to n2";

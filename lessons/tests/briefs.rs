@@ -1,10 +1,10 @@
 //! Checks that the built-in design briefs reward a sound design, and not a lucky seed or extreme settings.
 
 use lessons::Assignment;
-use lessons::assignment::design_test::DesignTest;
-use lessons::assignment::practice::built_in_problems;
+use lessons::assignment::format::practice::built_in_problems;
+use lessons::assignment::judge::design_test::DesignTest;
 use run::Run;
-use sim::parameter::{ParameterKind, ParameterValue};
+use sim::lab::parameter::{ParameterKind, ParameterValue};
 
 fn briefs() -> Vec<(&'static str, &'static str)> {
     let all = built_in_problems().filter(|(id, _)| id.starts_with("design-"));

@@ -1,7 +1,8 @@
 //! What `lesson check` must not pass in silence: misspellings, long waits, program errors, violations and empty figures.
 
+use lessons::check::warnings;
 use lessons::check::{self, LessonCheckReport, LessonProblem};
-use lessons::{Assignment, Lesson, LessonSession, StepPhase, warnings};
+use lessons::{Assignment, Lesson, LessonSession, StepPhase};
 use sim::Time;
 
 const PAXOS: &str = "paxos seed=1 nodes=3 load=off heartbeat=60s";
@@ -219,7 +220,7 @@ fn a_reply_shows_the_value_that_was_checked() {
     let (mut session, mut playback) = LessonSession::begin(parse(&source(RAFT, "", step))).unwrap();
     session.skip_step(&mut playback);
     let words = session.answer_feedback(&playback).unwrap().words;
-    assert!(words.contains(&lessons::prose::RenderedProseSpan::Value("1".into())), "{words:?}");
+    assert!(words.contains(&lessons::format::prose::RenderedProseSpan::Value("1".into())), "{words:?}");
 }
 
 #[test]

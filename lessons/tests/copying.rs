@@ -1,13 +1,13 @@
 //! Checks that copies of the project's published solutions are recognised, and that other programs are not.
 
 use lessons::Assignment;
-use lessons::assignment::includes;
-use lessons::assignment::similarity::SubmissionFingerprint;
-use lessons::assignment::similarity::solutions::{PublishedSolution, fingerprint_table};
-use lessons::project::STAGES;
+use lessons::assignment::format::includes;
+use lessons::assignment::marking::similarity::SubmissionFingerprint;
+use lessons::assignment::marking::similarity::solutions::{PublishedSolution, fingerprint_table};
+use lessons::library::project::STAGES;
 use sim::ProgramSource;
-use sim::code::files::{self, ProgramFile};
-use sim::code::{Language, TokenKind};
+use sim::lab::code::files::{self, ProgramFile};
+use sim::lab::code::{Language, TokenKind};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 

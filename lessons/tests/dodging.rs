@@ -1,10 +1,10 @@
 //! A pass is earned: programs that dodge the task fail the built-in challenges and the manual's assignments.
 
 use lessons::assignment::Grader;
-use lessons::warnings::trivial_program_warnings;
+use lessons::check::warnings::trivial_program_warnings;
 use lessons::{Assignment, LessonSession};
 use run::Run;
-use run::failure_search::{FailureSearch, SearchBudget};
+use run::search::failure_search::{FailureSearch, SearchBudget};
 use sim::{ProgramSource, RunPosition};
 use testkit::{every_nth_unless_deep, pick_by_test_depth};
 
@@ -90,7 +90,11 @@ fn plausible_wrong_answers_fail_the_textbook_exercises() {
         let solution = run.lab().code(&run.parameters).unwrap();
         let run = with_program(&run, Some(ProgramSource::new(&solution.replacen(right, wrong, 1))));
         assert_eq!(
-            run::failure_search::run_until_violation(&run, run::failure_search::SearchGoal::AnyViolation).0,
+            run::search::failure_search::run_until_violation(
+                &run,
+                run::search::failure_search::SearchGoal::AnyViolation
+            )
+            .0,
             None
         );
         assert!(fails_challenge(&run, tests), "{id}");

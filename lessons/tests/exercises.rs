@@ -247,5 +247,5 @@ fn a_seed_always_gives_the_same_exercise() {
     let all: String =
         (0..20).flat_map(|seed| Kind::ALL.map(|kind| Exercise::generate(kind, seed).solution())).collect();
     assert!(all.contains("order") && all.contains("refute"));
-    assert_eq!(sim::digest::hash_of(&all), 2_274_603_871_197_725_404);
+    assert_eq!(sim::trace::digest::hash_of(&all), 2_274_603_871_197_725_404);
 }

@@ -6,7 +6,7 @@
 use crate::random as fuzz;
 
 use lessons::condition::{Condition, ConditionEventWindow};
-use lessons::prose::Paragraph;
+use lessons::format::prose::Paragraph;
 use lessons::{Lesson, LessonSession};
 use run::{Playback, Run};
 use std::time::Instant;

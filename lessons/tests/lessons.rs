@@ -1,9 +1,10 @@
 //! Replays the built-in lessons to check that their statements about the run are true and that each of their actions is necessary.
 
-use lessons::file::StepAction;
+use lessons::format::file::StepAction;
+use lessons::library::editions;
 use lessons::session::LearnerAnswer;
-use lessons::{Condition, Lesson, LessonSession, StepPhase, check, editions};
-use sim::code::Language;
+use lessons::{Condition, Lesson, LessonSession, StepPhase, check};
+use sim::lab::code::Language;
 use testkit::{is_deep_test_run, pick_by_test_depth};
 use tests::parallel::run_seeds_in_parallel;
 

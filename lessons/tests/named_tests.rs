@@ -1,14 +1,15 @@
 //! Assignments with named tests, several files and a lab of their own.
 
 use lessons::Assignment;
+use lessons::assignment::audit;
+use lessons::assignment::format::named_tests::NamedTest;
+use lessons::assignment::format::{includes, link};
+use lessons::assignment::judge::test_result::{FailureReason, TestOutcome};
 use lessons::assignment::judge::{SearchOutcome, Status};
-use lessons::assignment::named_tests::NamedTest;
-use lessons::assignment::score::{Score, finish};
-use lessons::assignment::test_result::{FailureReason, TestOutcome};
-use lessons::assignment::{audit, includes, link};
+use lessons::assignment::marking::score::{Score, finish};
 use lessons::condition::{Condition, ConditionEventWindow, ConditionValue};
 use run::Playback;
-use sim::code::files::{self, ProgramFile};
+use sim::lab::code::files::{self, ProgramFile};
 use sim::{ProgramSource, RunPosition, Time};
 
 /// The manual's example.
@@ -254,7 +255,7 @@ fn grading_takes_only_the_students_own_files() {
 fn a_students_copy_has_everything_but_the_solution() {
     let store = parse(&format!("{}```solution extra.py\nSECRET = 1\n```\n", store_text()));
     assert_eq!(files::split(solution_of(&store).text()).len(), 3);
-    let packed = lessons::link_encoding::encode_text_for_url(&store.text);
+    let packed = lessons::format::link_encoding::encode_text_for_url(&store.text);
     let copy = link::read(&format!("#assignment={packed}")).unwrap().unwrap();
     assert!(copy.solution.is_none() && !copy.text.contains("SECRET") && !copy.text.contains("flush"));
     assert_eq!((&copy.given, copy.tests().len()), (&store.given, 4));

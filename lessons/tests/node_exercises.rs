@@ -3,7 +3,7 @@
 use lessons::Lesson;
 use lessons::exercise::node;
 use rayon::prelude::*;
-use sim::cases::{Case, NodeExercise};
+use sim::lab::cases::{Case, NodeExercise};
 
 /// The mean number of events that a click may simulate.
 const MAX_MEAN_SEARCH_EVENTS: u64 = 5_000;

@@ -1,6 +1,7 @@
 //! Exercise steps, "Going further" notes and proofs in a lesson file.
 
-use lessons::{Lesson, LessonSession, StepPhase, check, step_references};
+use lessons::library::step_references;
+use lessons::{Lesson, LessonSession, StepPhase, check};
 
 const LESSON: &str = "---
 title: T

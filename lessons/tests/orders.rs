@@ -3,7 +3,7 @@
 use lessons::condition::{Condition, ConditionEventWindow};
 use lessons::{Lesson, LessonSession, check};
 use run::Playback;
-use run::order_check::OrderSearch;
+use run::search::order_check::OrderSearch;
 
 const PROGRAM: &str = include_str!("support/lazy_register.py");
 const BOTH: &str = "write c1 1 7, read c2 1";
@@ -59,7 +59,7 @@ fn each_answer_has_its_condition() {
     );
 
     let mut stopped = after(PROGRAM, "wait 1ms");
-    let start = run::order_check::Position::shown_by(&stopped);
+    let start = run::search::order_check::Position::shown_by(&stopped);
     stopped.request_order_check(BOTH.replace(',', ";").parse().unwrap(), start);
     assert_holds(&stopped, &["not orders(done)"]);
     OrderSearch::begin(&stopped).unwrap().conclude(&mut stopped);

@@ -2,9 +2,9 @@
 //! each bug fails a test.
 
 use crate::project_programs::{WrongProgram, bugs, lazy_solutions, load, program};
-use lessons::assignment::score::{Score, finish};
-use lessons::assignment::test_result::{FailureReason, TestResult};
-use lessons::project::{STAGES, Stage};
+use lessons::assignment::judge::test_result::{FailureReason, TestResult};
+use lessons::assignment::marking::score::{Score, finish};
+use lessons::library::project::{STAGES, Stage};
 use sim::{ProgramSource, RunPosition};
 use testkit::{pick_by_test_depth, sample_unless_deep};
 

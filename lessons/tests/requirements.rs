@@ -1,8 +1,8 @@
 //! How an unmet requirement of each kind is explained.
 
 use lessons::Assignment;
-use lessons::assignment::scenarios::Requirement;
-use lessons::assignment::unmet::{RequirementCheck, RequirementStatus, Unmet};
+use lessons::assignment::format::scenarios::Requirement;
+use lessons::assignment::judge::unmet::{RequirementCheck, RequirementStatus, Unmet};
 use run::{Playback, Run};
 use sim::{ActorId, ProgramSource};
 

@@ -1,10 +1,11 @@
 //! A step's scene and marks: how they are parsed, what they resolve to in a run, and how `lesson check` rejects wrong ones.
 
+use lessons::check::{self, warnings};
 use lessons::scene::Passage;
 use lessons::session::LearnerAnswer;
-use lessons::{Lesson, LessonSession, check, warnings};
+use lessons::{Lesson, LessonSession};
 use run::Playback;
-use run::scene::{FigureContent, Mark, Target};
+use run::pictures::scene::{FigureContent, Mark, Target};
 use sim::whiteboard::DiagramItem;
 use sim::{ActorId, EventId, RunPosition, Span};
 

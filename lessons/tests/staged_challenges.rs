@@ -1,9 +1,9 @@
 //! The staged Raft challenge: each stage starts from the solution to the one before, and that solution does not pass it.
 
 use lessons::{Lesson, LessonSession, StepPhase};
-use run::failure_search::{CandidateRunGenerator, FailureSearch, SearchBudget, SearchGoal};
+use run::search::failure_search::{CandidateRunGenerator, FailureSearch, SearchBudget, SearchGoal};
 use run::{Playback, Run};
-use sim::code::Language;
+use sim::lab::code::Language;
 use sim::{ProgramSource, Time};
 
 fn stages() -> Vec<&'static Lesson> {
@@ -93,8 +93,9 @@ fn each_stage_continues_the_one_before() {
 
 #[test]
 fn no_stage_is_passed_by_its_starter() {
-    let in_rhai =
-        stages().into_iter().map(|stage| lessons::editions::find(&stage.id, Language::Rhai).unwrap());
+    let in_rhai = stages()
+        .into_iter()
+        .map(|stage| lessons::library::editions::find(&stage.id, Language::Rhai).unwrap());
     for stage in stages().into_iter().chain(testkit::every_nth_unless_deep(in_rhai, 4)) {
         assert!(!passes(stage, None), "{}", stage.id);
     }

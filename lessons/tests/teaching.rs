@@ -1,7 +1,8 @@
 //! The built-in lessons teach fairly: their questions cannot be guessed, the learner has to do something, and every path ends
 //! with a review.
 
-use ::lessons::{HintKind, Lesson, guessability};
+use ::lessons::check::guessability;
+use ::lessons::{HintKind, Lesson};
 
 /// A strategy may beat chance by at most this many percentage points.
 const MARGIN: f64 = 5.0;

@@ -1,8 +1,9 @@
 //! Lessons, assignments and course lists as people really type them. Each must be parsed as intended, or rejected with a line
 //! number.
 
-use lessons::folder::{CourseManifest, LessonFolder};
-use lessons::{Assignment, Condition, CourseFileKind, Lesson, warnings};
+use lessons::check::warnings;
+use lessons::library::folder::{CourseManifest, LessonFolder};
+use lessons::{Assignment, Condition, CourseFileKind, Lesson};
 use run::{Playback, Run};
 
 const LESSON: &str = "---\ntitle: T\npath: own 2\nlab: raft nodes=3\n---\n## One {#one}\nSome prose.\nfirst: wait 1s\n\

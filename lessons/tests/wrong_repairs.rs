@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use lessons::Assignment;
 use lessons::assignment::Grader;
-use run::failure_search::{SearchGoal, run_until_violation};
+use run::search::failure_search::{SearchGoal, run_until_violation};
 use sim::{ProgramSource, RunPosition};
 use tests::store::{bundle, read};
 

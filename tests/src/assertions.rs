@@ -1,7 +1,7 @@
 //! Checks of notes and pictures that the tests of several families share.
 
 use crate::run_helpers::{build_run_setup, parameters_with_overrides, run_to_end};
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::names::NameKind;
 use sim::whiteboard::{ItemStyle, TraceSoFar, Violation};
 use sim::{EventId, Lab, Time};

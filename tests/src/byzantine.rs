@@ -1,7 +1,7 @@
 //! One Byzantine node breaks Raft, which does not claim to tolerate it, but does not break PBFT.
 
 use run::Run;
-use run::sweep::{self, SeedResult};
+use run::search::sweep::{self, SeedResult};
 use sim::time::Time;
 use testkit::pick_by_test_depth;
 

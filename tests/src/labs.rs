@@ -101,11 +101,11 @@ fn every_pothole_is_a_switch_that_is_off_and_its_assignment_is_valid() {
 /// Simulates a run. Returns its operations, and a description of each one's client, function, key and input.
 fn simulate_and_describe_operations(
     run: &run::Run,
-) -> (Vec<sim::timeline_data::OperationRecord>, BTreeSet<String>) {
+) -> (Vec<sim::trace::timeline_data::OperationRecord>, BTreeSet<String>) {
     let mut execution = run::report::RunExecution::new(run);
     execution.poll_run_ended(u64::MAX);
     let operations: Vec<_> = execution.trace().story.operations.to_vec();
-    let described = |one: &sim::timeline_data::OperationRecord| {
+    let described = |one: &sim::trace::timeline_data::OperationRecord| {
         format!("{} {} {} {:?}", one.client, one.function, one.key, one.input)
     };
     let described = operations.iter().map(described).collect();

@@ -5,7 +5,7 @@
 //! Speed is not tested here; measure it with `potholes break LAB --set POTHOLE --guarantee GUARANTEE`.
 
 use run::Run;
-use run::failure_search::{
+use run::search::failure_search::{
     CandidateRunGenerator, FailureSearch, FoundViolation, SearchGoal, Shrinker, run_until_violation,
 };
 use sim::command::parse_timed_command;

@@ -84,7 +84,7 @@ mod tests {
 
     #[test]
     fn a_link_becomes_an_address_that_opens() {
-        let request = run::api::parse_request(r#"{"lab":"raft","seed":7}"#).unwrap();
+        let request = run::format::api::parse_request(r#"{"lab":"raft","seed":7}"#).unwrap();
         let playback = run::Playback::new(request.build_run(catalog::LABS).unwrap());
         let link = playback.shareable_link();
         let whole = copied(&link);

@@ -32,7 +32,7 @@ struct RunningApp {
 thread_local! {
     /// Text that the user must copy manually, because there is no clipboard.
     static BY_HAND: SharedClipboardFallbackText = SharedClipboardFallbackText::default();
-    static SEARCH_WORKER: RefCell<run::failure_search::SearchWorker> = RefCell::default();
+    static SEARCH_WORKER: RefCell<run::search::failure_search::SearchWorker> = RefCell::default();
     static WINDOW: RefCell<Option<Rc<RunningApp>>> = const { RefCell::new(None) };
 }
 

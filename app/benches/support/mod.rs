@@ -8,7 +8,7 @@
 pub mod strips;
 
 use sim::command::{ActorSelector, Command};
-use sim::timeline_data::{
+use sim::trace::timeline_data::{
     ActorStatePeriod, ExecutedCommand, MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, Role,
     RoleCategory, TimelineActorState, TimelineLane, Value,
 };

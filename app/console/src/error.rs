@@ -8,7 +8,7 @@ use std::path::Path;
 pub enum CliError {
     /// The requested run is invalid.
     #[error(transparent)]
-    InvalidRequest(#[from] run::api::ApiRequestError),
+    InvalidRequest(#[from] run::format::api::ApiRequestError),
     /// A file cannot be read or written.
     #[error("{path}: {error}")]
     FileIo { path: String, error: io::Error },

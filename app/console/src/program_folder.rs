@@ -2,9 +2,9 @@
 
 use crate::CliError;
 use sim::ProgramSource;
-use sim::code::files::{self, DEFAULT_MAIN_FILE, FilesError, ProgramFile, may_be_main_file};
-pub use sim::code::files::{NoMainFile, choose_main_file};
-use sim::code::{Language, MAX_PROGRAM_BYTES};
+use sim::lab::code::files::{self, DEFAULT_MAIN_FILE, FilesError, ProgramFile, may_be_main_file};
+pub use sim::lab::code::files::{NoMainFile, choose_main_file};
+use sim::lab::code::{Language, MAX_PROGRAM_BYTES};
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
@@ -147,9 +147,10 @@ pub fn read_file(path: &Path) -> Result<ProgramFile, CliError> {
         .read_to_end(&mut bytes)
         .map_err(to_error)?;
     if bytes.len() as u64 > MAX_FILE_BYTES {
-        return Err(error_in(path, run::text_format::ParseRunErrorKind::ProgramTooLong));
+        return Err(error_in(path, run::format::text_format::ParseRunErrorKind::ProgramTooLong));
     }
-    let text = lessons::text_decoding::decode_program_file(&bytes).map_err(|error| error_in(path, error))?;
+    let text =
+        lessons::format::text_decoding::decode_program_file(&bytes).map_err(|error| error_in(path, error))?;
     Ok(ProgramFile::new(&path.file_name().unwrap_or_default().to_string_lossy(), &text))
 }
 

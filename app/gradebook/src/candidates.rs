@@ -5,9 +5,9 @@ use std::path::Path;
 
 use console::program_folder::{ASSIGNMENT_FILE, PYTHON_MODULE_FILE, choose_main_file, read_program_with};
 use lessons::Assignment;
-use run::pasted_link::extract_link;
-use run::text_format::has_run_header;
-use sim::code::files::{self, DEFAULT_MAIN_FILE, FilesError, ProgramFile, may_be_main_file};
+use run::format::pasted_link::extract_link;
+use run::format::text_format::has_run_header;
+use sim::lab::code::files::{self, DEFAULT_MAIN_FILE, FilesError, ProgramFile, may_be_main_file};
 
 use crate::file_names::{has_extension, has_owner, is_old_copy, split_owner};
 use crate::marking::{program_in_run, run_for_program};

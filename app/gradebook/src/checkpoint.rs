@@ -1,6 +1,6 @@
 //! What a child process reports while it grades, so that reaching a limit loses only the unfinished work.
 
-use lessons::assignment::test_result::{TestOutcome, TestResult};
+use lessons::assignment::judge::test_result::{TestOutcome, TestResult};
 use serde::{Deserialize, Serialize};
 
 use crate::marking::Marked;

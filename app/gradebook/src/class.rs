@@ -9,8 +9,8 @@ use std::time::SystemTime;
 
 use args::class::ClassOptions;
 use console::{CliError, Console, Table, atomic_write, punctuate_as_sentence};
-use lessons::assignment::scheme::{describe_points, format_points};
-use lessons::assignment::variants::normalize_id;
+use lessons::assignment::format::scheme::{describe_points, format_points};
+use lessons::assignment::format::variants::normalize_id;
 use sim::kit::pluralize;
 
 use crate::batch::Work;

@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
-use run::pasted_link::looks_like_file_name;
-use run::text_format::MAX_RUN_TEXT_BYTES;
+use run::format::pasted_link::looks_like_file_name;
+use run::format::text_format::MAX_RUN_TEXT_BYTES;
 
 use crate::file_names::{has_extension, is_result_file, parse_moodle_name};
 use crate::gradescope_export::{self, METADATA_FILE};
@@ -287,7 +287,7 @@ fn file_upload(source: String, bytes: Result<Vec<u8>, String>) -> Upload {
     let is_code = ["py", "rhai", "wasm"].iter().any(|extension| has_extension(&source, extension));
     let content = bytes.and_then(|bytes| match has_extension(&source, "wasm") {
         true => Ok(Content::Module(bytes.into())),
-        false => lessons::text_decoding::decode_program_file(&bytes).map(Content::Text),
+        false => lessons::format::text_decoding::decode_program_file(&bytes).map(Content::Text),
     });
     Upload { is_unopened: is_code && content.is_err(), ..Upload::new(source, content) }
 }

@@ -1,6 +1,6 @@
 //! The names that Canvas and Moodle give to downloaded submissions, and what other names say about a file.
 
-use lessons::assignment::deadline::Lateness;
+use lessons::assignment::format::deadline::Lateness;
 
 /// The name and participant number in `Ada Lovelace_101_assignsubmission_file`.
 pub fn parse_moodle_name(component: &str) -> Option<(&str, &str)> {

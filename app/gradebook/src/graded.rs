@@ -1,7 +1,7 @@
 //! A graded submission, and the one that most resembles it.
 
-use lessons::assignment::scheme::format_points;
-use lessons::assignment::similarity::SubmissionSimilarity;
+use lessons::assignment::format::scheme::format_points;
+use lessons::assignment::marking::similarity::SubmissionSimilarity;
 use serde_json::Value;
 
 use crate::file_names::parse_moodle_name;

@@ -7,7 +7,7 @@
 use std::path::Path;
 
 use console::{CliError, Console, atomic_write, punctuate_as_sentence};
-use lessons::assignment::score::Score;
+use lessons::assignment::marking::score::Score;
 use serde_json::{Value, json};
 
 use crate::choice;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lessons::assignment::deadline::parse_timestamp;
+use lessons::assignment::format::deadline::parse_timestamp;
 use saphyr_parser::{Event, Parser};
 
 use crate::uploads::Upload;

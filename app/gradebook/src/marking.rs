@@ -6,18 +6,18 @@ use std::time::{Duration, Instant};
 
 use args::ProgramOptions;
 use lessons::Assignment;
-use lessons::assignment::failed_test::FailedTest;
-use lessons::assignment::link::{self, LinkError};
-use lessons::assignment::scheme::Scheme;
-use lessons::assignment::score::Score;
-use lessons::assignment::similarity::SubmissionFingerprint;
-use lessons::assignment::variants::{normalize_id, personalize};
+use lessons::assignment::format::link::{self, LinkError};
+use lessons::assignment::format::scheme::Scheme;
+use lessons::assignment::format::variants::{normalize_id, personalize};
+use lessons::assignment::judge::failed_test::FailedTest;
+use lessons::assignment::marking::score::Score;
+use lessons::assignment::marking::similarity::SubmissionFingerprint;
 use lessons::assignment::{Grade, Grader};
-use run::pasted_link::{RunOrLink, parse_run_or_link};
+use run::format::pasted_link::{RunOrLink, parse_run_or_link};
 use run::{ParsedRun, Run};
 use serde::{Deserialize, Serialize};
 use sim::RunPosition;
-use sim::code::files::{self, ProgramFile};
+use sim::lab::code::files::{self, ProgramFile};
 
 use crate::checkpoint::Checkpoint;
 use crate::programs::{is_program, without_comments};
@@ -295,7 +295,11 @@ pub fn grade_submission(
         marked.score.run.remarks.extend(warning);
     }
     if let Some(goal) = task.assignment.goal.as_ref().filter(|_| file.is_none()) {
-        marked.score.run.remarks.extend(lessons::warnings::unknown_name_warnings_for_condition(goal, &run));
+        marked
+            .score
+            .run
+            .remarks
+            .extend(lessons::check::warnings::unknown_name_warnings_for_condition(goal, &run));
     }
     if let Some(test) = failed_test {
         checkpoint(Checkpoint::Graded(Box::new(marked.clone())));
@@ -348,8 +352,8 @@ pub fn run_for_program(assignment: &Assignment) -> Result<Run, String> {
 fn submit_program(text: &str, assignment: &Assignment) -> Result<ParsedSubmission, String> {
     let mut run = run_for_program(assignment)?;
     let code = assignment.with_supplied_files(&sim::ProgramSource::new(text)).map_err(|it| it.to_string())?;
-    if code.text().len() > sim::code::MAX_PROGRAM_BYTES {
-        return Err(run::text_format::ParseRunErrorKind::ProgramTooLong.to_string());
+    if code.text().len() > sim::lab::code::MAX_PROGRAM_BYTES {
+        return Err(run::format::text_format::ParseRunErrorKind::ProgramTooLong.to_string());
     }
     // Checking it here gives an error the line number that it has in the student's file.
     run.lab().read_code(code.text()).map_err(|error| error.describe_in(code.text()))?;
@@ -374,7 +378,7 @@ fn parse_submission(text: &str) -> Result<ParsedSubmission, String> {
         }
         RunOrLink::Link(link) => link,
     };
-    if run::link::encoded_run_without_options(&link).is_empty() && link.starts_with("#assignment=") {
+    if run::format::link::encoded_run_without_options(&link).is_empty() && link.starts_with("#assignment=") {
         return Err(
             "this is the link to the assignment, not to a solution. Use “Submit” to get the link to your run"
                 .to_owned(),

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use icu_normalizer::DecomposingNormalizerBorrowed;
-use lessons::assignment::deadline::Lateness;
-use lessons::assignment::scheme::Scheme;
+use lessons::assignment::format::deadline::Lateness;
+use lessons::assignment::format::scheme::Scheme;
 
 use crate::file_names::{has_owner, is_number, parse_canvas_name, parse_moodle_name};
 use crate::gradescope_export::Submitter;
@@ -88,7 +88,7 @@ fn name_words(name: &str) -> Vec<String> {
 
 /// Whether two IDs are the same. A username equals an email address that starts with it.
 fn is_same_id(a: &str, b: &str) -> bool {
-    let normalize = lessons::assignment::variants::normalize_id;
+    let normalize = lessons::assignment::format::variants::normalize_id;
     if a.contains('@') && b.contains('@') { a.eq_ignore_ascii_case(b) } else { normalize(a) == normalize(b) }
 }
 

@@ -3,13 +3,13 @@
 use std::borrow::Cow;
 use std::ops::Range;
 
-use sim::code::{Language, TokenKind, files};
+use sim::lab::code::{Language, TokenKind, files};
 
 /// Whether a submitted file is a bare Python or Rhai node.
 pub fn is_program(text: &str) -> bool {
     let starts = ["class Node", "fn request", "fn message", "fn timer"];
     let has_node = || text.lines().any(|line| starts.iter().any(|start| line.starts_with(start)));
-    !run::text_format::has_run_header(text) && (files::has_headers(text) || has_node())
+    !run::format::text_format::has_run_header(text) && (files::has_headers(text) || has_node())
 }
 
 /// Removes the comments and strings of a program, because a link in one of them is a citation and not the submission. Any other

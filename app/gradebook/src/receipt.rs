@@ -7,8 +7,8 @@ use std::fmt;
 use std::path::Path;
 use std::time::SystemTime;
 
-use lessons::assignment::deadline::{Lateness, parse_timestamp};
-use lessons::assignment::scheme::{Scheme, describe_points, format_points};
+use lessons::assignment::format::deadline::{Lateness, parse_timestamp};
+use lessons::assignment::format::scheme::{Scheme, describe_points, format_points};
 
 use crate::choice::Choice;
 use crate::graded::GradedSubmission;

@@ -2,8 +2,8 @@
 
 use console::{CliError, Console, punctuate_as_sentence};
 use lessons::assignment::Grade;
-use lessons::assignment::scheme::format_points;
-use run::failure_search::GENERATOR_VERSION;
+use lessons::assignment::format::scheme::format_points;
+use run::search::failure_search::GENERATOR_VERSION;
 use serde_json::json;
 use sim::kit::pluralize;
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lessons::assignment::deadline::{Lateness, parse_timestamp};
-use lessons::assignment::scheme::format_points;
+use lessons::assignment::format::deadline::{Lateness, parse_timestamp};
+use lessons::assignment::format::scheme::format_points;
 
 use crate::file_names::is_number;
 use crate::{classroom50, uploads};
@@ -161,7 +161,7 @@ impl Roster {
     /// Reads a roster. `column` is the assignment's name in the gradebook.
     pub fn read(path: &Path, column: &str) -> Result<Self, String> {
         let bytes = uploads::read_file(path, MAX_ROSTER_BYTES)?;
-        let text = lessons::text_decoding::decode_program_file(&bytes)
+        let text = lessons::format::text_decoding::decode_program_file(&bytes)
             .map_err(|reason| format!("{reason}. Save the roster as CSV"))?;
         let (format, header_row, mut rows) = b",;\t".iter().find_map(|delimiter| read_table(&text, *delimiter)).ok_or(
             "no column identifies the students. Use Canvas's gradebook export, Moodle's grading worksheet (in English), or a CSV \
@@ -183,7 +183,7 @@ impl Roster {
                 width
             }),
         };
-        let is_encoding_guessed = lessons::text_decoding::decode_text_file(&bytes).is_err();
+        let is_encoding_guessed = lessons::format::text_decoding::decode_text_file(&bytes).is_err();
         let mut roster =
             Self { format, students: Vec::new(), maximum: None, is_encoding_guessed, header, mark_column };
         for (number, mut cells) in (header_row + 1..).zip(rows) {
@@ -298,7 +298,7 @@ impl Roster {
             .and_then(|(before, rest)| Some([before, rest.split_once(']')?.1].concat()));
         let comment = around.unwrap_or_else(|| cell.clone());
         // Moodle displays this as HTML, and it can quote a student's program.
-        let feedback = run::export::escape_markup(feedback).replace('[', "(").replace(']', ")");
+        let feedback = run::format::export::escape_markup(feedback).replace('[', "(").replace(']', ")");
         let feedback = escape_formula(&feedback);
         format!("{} {FEEDBACK_OPENING}{feedback}]", comment.trim()).trim_start().clone_into(cell);
         !comment.trim().is_empty()

@@ -1,7 +1,7 @@
 //! A submission's marks for each named test, before any deduction for lateness.
 
-use lessons::assignment::scheme::format_points;
-use lessons::assignment::test_result::TestResult;
+use lessons::assignment::format::scheme::format_points;
+use lessons::assignment::judge::test_result::TestResult;
 use serde_json::{Value, json};
 
 use crate::graded::points_json;

@@ -5,8 +5,8 @@ use std::io::Read;
 use std::path::Path;
 use std::sync::Arc;
 
-use lessons::assignment::deadline::Lateness;
-use run::pasted_link::extract_link;
+use lessons::assignment::format::deadline::Lateness;
+use run::format::pasted_link::extract_link;
 
 use crate::file_names::{has_extension, parse_canvas_name, parse_moodle_name};
 use crate::gradescope_export::Exported;

@@ -22,7 +22,7 @@ pub(crate) enum InternalAction {
     /// Shows the board of moves, and closes the verdict.
     OpenBoard,
     /// Performs the actions of one of a lesson step's controls.
-    PressControl(Vec<lessons::file::StepAction>),
+    PressControl(Vec<lessons::format::file::StepAction>),
     /// Says why a control is disabled.
     ExplainControl(String),
 }

@@ -1,7 +1,7 @@
 //! The moves on offer while the learner is the network. `state::moves` works them out, and `board` draws them.
 
 use run::moves::Move;
-use sim::timeline_data::RoleCategory;
+use sim::trace::timeline_data::RoleCategory;
 use sim::{ActorId, MessageId};
 
 use crate::icons::Icon;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use run::every_order::Scope;
-use run::order_check::Path;
+use run::search::every_order::Scope;
+use run::search::order_check::Path;
 
 pub(crate) const TITLE: &str = "Check every order";
 pub(crate) const TOOLTIP: &str = "Try every order in which a few requests' messages could arrive";

@@ -2,8 +2,8 @@
 
 use check::isolation::lattice::{Model, OperationGranularity};
 use check::names::Guarantee;
-use run::export::ExportFormat;
-use run::failure_search::SearchGoal;
+use run::format::export::ExportFormat;
+use run::search::failure_search::SearchGoal;
 use sim::{RunPosition, Time, TimedCommand};
 
 use super::Selection;
@@ -23,7 +23,7 @@ pub enum RunEdit {
     /// Changes how long the open run lasts in simulated time, given as text such as `60s`.
     Length(String),
     /// Changes the level of random fault injection.
-    Chaos(sim::chaos::ChaosLevel),
+    Chaos(sim::command::chaos::ChaosLevel),
     /// Switches to the branch (an alternative version of the run) with this index.
     Branch(usize),
     /// Deletes the branch (an alternative version of the run) with this index.

@@ -1,6 +1,6 @@
 //! What a learner can do on the page of a design brief or an incident.
 
-use lessons::assignment::design_test::Quantity;
+use lessons::assignment::judge::design_test::Quantity;
 use lessons::assignment::observations::LogLine;
 use run::Run;
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! Computes figures that need many runs, in the background.
 
-use run::figure::{FigureComputation, FigurePlan};
+use run::pictures::figure::{FigureComputation, FigurePlan};
 
 #[cfg(not(target_arch = "wasm32"))]
 use workers::FigureWorkerPool;
@@ -81,7 +81,7 @@ mod workers {
     use std::sync::mpsc::Receiver;
     use std::time::Duration;
 
-    use run::figure::{FigureComputation, FigurePlan, FigureTaskResult};
+    use run::pictures::figure::{FigureComputation, FigurePlan, FigureTaskResult};
 
     use crate::background::spawn_tasks;
 

@@ -1,6 +1,6 @@
 //! Replays a run from many points with different random choices to find its point of no return. See [`run::fate::FailureForecaster`].
 
-use run::failure_forecast::{FailureForecaster, ForecastSamplingPlan};
+use run::explain::failure_forecast::{FailureForecaster, ForecastSamplingPlan};
 
 #[cfg(not(target_arch = "wasm32"))]
 use workers::ForecastWorkerPool;
@@ -75,7 +75,7 @@ mod workers {
     use std::panic::{AssertUnwindSafe, catch_unwind};
     use std::sync::mpsc::Receiver;
 
-    use run::failure_forecast::{FailureForecaster, ForecastSamplingPlan};
+    use run::explain::failure_forecast::{FailureForecaster, ForecastSamplingPlan};
 
     use crate::background::spawn_tasks;
 

@@ -1,9 +1,9 @@
 //! Runs one of an assignment's named tests in the background. The judge makes its own checks, and its search runs on every core.
 
+use lessons::assignment::format::named_tests::NamedTest;
+use lessons::assignment::judge::test_result::{TestOutcome, TestResult};
 use lessons::assignment::judge::{Judge, Status};
-use lessons::assignment::named_tests::NamedTest;
-use lessons::assignment::test_result::{TestOutcome, TestResult};
-use run::failure_search::FailureSearch;
+use run::search::failure_search::FailureSearch;
 use sim::ProgramSource;
 
 use super::BackgroundFailureSearch;

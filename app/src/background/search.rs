@@ -2,10 +2,10 @@
 
 use lessons::assignment::judge::SearchOutcome;
 use run::Run;
-use run::failure_search::{
+use run::search::failure_search::{
     CoveredCase, FailureSearch, FoundViolation, SearchGoal, SearchProgress, ShrinkStats, SingleFaultCoverage,
 };
-use sim::coverage::Coverage;
+use sim::trace::coverage::Coverage;
 
 /// A snapshot of a search's progress.
 #[derive(Clone, Debug, PartialEq)]
@@ -132,7 +132,7 @@ impl BackgroundFailureSearch {
 #[cfg(not(target_arch = "wasm32"))]
 mod inner {
     use super::{Coverage, FailureSearchStatus, SearchAttemptCounts};
-    use run::failure_search::{CoveredCase, FailureSearch, SearchJob, SearchJobResult};
+    use run::search::failure_search::{CoveredCase, FailureSearch, SearchJob, SearchJobResult};
     use std::panic::{AssertUnwindSafe, catch_unwind};
     use std::sync::atomic::{AtomicBool, Ordering};
     use std::sync::{Arc, Mutex, MutexGuard, PoisonError, mpsc};
@@ -240,7 +240,7 @@ mod inner {
     }
 
     fn has_found_failure(search: &FailureSearch) -> bool {
-        matches!(search.progress(), run::failure_search::SearchProgress::Hunting { found, .. } if found > 0)
+        matches!(search.progress(), run::search::failure_search::SearchProgress::Hunting { found, .. } if found > 0)
     }
 
     fn publish_status(shared: &SharedSearchState, search: &FailureSearch, has_ended: bool) {
@@ -296,7 +296,7 @@ mod inner {
     use super::{Coverage, FailureSearchStatus, SearchAttemptCounts};
     use crate::background::spare::TimeSlicer;
     use crate::background::workers::WorkerPool;
-    use run::failure_search::{CoveredCase, FailureSearch};
+    use run::search::failure_search::{CoveredCase, FailureSearch};
     use std::cell::RefCell;
     use std::rc::Rc;
 

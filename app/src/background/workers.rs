@@ -1,6 +1,6 @@
 //! Runs a search's jobs in web workers, which the page starts.
 
-use run::failure_search::{FailureSearch, SearchCoordinator};
+use run::search::failure_search::{FailureSearch, SearchCoordinator};
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 use wasm_bindgen::prelude::*;

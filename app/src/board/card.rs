@@ -4,8 +4,8 @@ use eframe::egui::{
     Align2, Atom, Button, Color32, CursorIcon, Id, Popup, Rect, Response, Role, Sense, Stroke, StrokeKind,
     Ui, Vec2, pos2, vec2,
 };
-use run::scene::Mark;
-use sim::timeline_data::RoleCategory;
+use run::pictures::scene::Mark;
+use sim::trace::timeline_data::RoleCategory;
 
 use super::input::{Input, Stop};
 use super::layout::{HEADER_HEIGHT, PADDING, Place, ROW_HEIGHT, button_count};

@@ -5,7 +5,7 @@ use eframe::egui::{
     pos2, vec2,
 };
 use run::moves::Move;
-use run::scene::Mark;
+use run::pictures::scene::Mark;
 
 use super::input::{Input, Stop};
 use super::layout::{INBOX_HEADING_HEIGHT, Place};

@@ -1,8 +1,8 @@
 //! Collects what the learner does with the moves' controls in one frame.
 
 use eframe::egui::{CursorIcon, Id, Key, Order, Rect, Response, Role, Sense, Ui};
-use run::every_order::Outlook;
 use run::moves::Move;
+use run::search::every_order::Outlook;
 use sim::{ActorId, Command};
 
 use crate::theme;

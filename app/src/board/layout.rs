@@ -1,7 +1,7 @@
 //! Places the cards and the inboxes. Nothing here depends on the preview, so nothing moves under the pointer.
 
 use eframe::egui::{Pos2, Rect, pos2, vec2};
-use run::scene::Mark;
+use run::pictures::scene::Mark;
 use sim::ActorId;
 
 use crate::action::moves::{Card, Table};

@@ -12,9 +12,9 @@ pub(crate) mod outlook;
 mod text;
 
 use eframe::egui::{Id, Pos2, Rect, ScrollArea, Sense, Ui, UiBuilder, Vec2, vec2};
-use run::every_order::Outlook;
 use run::moves::Move;
-use run::scene::Mark;
+use run::pictures::scene::Mark;
+use run::search::every_order::Outlook;
 use sim::Command;
 
 use crate::action::moves::{Effects, Table};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use eframe::egui::{Color32, Galley, Rect, Role, Sense, Stroke, StrokeKind, Ui, Vec2, pos2, vec2};
-use run::every_order::Outlook;
+use run::search::every_order::Outlook;
 
 use super::text;
 use crate::icons::{self, Icon};

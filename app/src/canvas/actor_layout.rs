@@ -11,7 +11,7 @@
 use eframe::egui::{Pos2, Rect, Vec2, pos2, vec2};
 use run::sorting::SharedSort;
 use sim::ActorId;
-use sim::roster::Roster;
+use sim::lab::roster::Roster;
 use std::f32::consts::{PI, TAU};
 use std::fmt;
 use std::sync::Arc;

@@ -1,7 +1,7 @@
 //! A scene's marks on the [cards](super::cards): one outline round the items of a mark, and a line from it to a label below.
 
 use eframe::egui::{Rect, Stroke, StrokeKind, Ui, pos2, vec2};
-use run::scene::Mark;
+use run::pictures::scene::Mark;
 
 use super::Canvas;
 use super::cards::{ITEM_CORNER_RADIUS, PlacedItem};

@@ -1,6 +1,6 @@
 //! Keeps a large cluster legible: folds its idle nodes into a count, and leaves out the links that are not in use.
 
-use sim::ordered::SortedMap;
+use sim::collections::ordered::SortedMap;
 use sim::view::{ActorStatus, ActorView};
 use sim::{ActorId, Span, Time};
 

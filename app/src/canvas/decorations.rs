@@ -1,7 +1,7 @@
 //! The geometry of the decorations around an actor's disc: the leader's crown and the fault badges.
 
 use eframe::egui::{Pos2, Rect, pos2, vec2};
-use sim::timeline_data::RoleCategory;
+use sim::trace::timeline_data::RoleCategory;
 use sim::view::{ActorStatus, ActorView};
 
 use super::actor_layout::{

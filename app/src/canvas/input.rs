@@ -8,8 +8,8 @@ use eframe::egui::{
 use sim::ActorId;
 use sim::command::{ActorSelector, Command};
 use sim::kit::capitalized;
+use sim::lab::roster::Roster;
 use sim::names::{DisplayNames, NameKind};
-use sim::roster::Roster;
 use sim::view::ActorStatus;
 
 use super::actor_layout::ActorLayout;

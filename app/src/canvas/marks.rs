@@ -2,7 +2,7 @@
 
 use eframe::egui::{FontId, Pos2, Rect, Response, Stroke, StrokeKind, Ui, Vec2, vec2};
 use run::Playback;
-use run::scene::Mark;
+use run::pictures::scene::Mark;
 use sim::{ActorId, MessageId};
 
 use super::Canvas;

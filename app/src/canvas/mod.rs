@@ -68,8 +68,8 @@ use eframe::egui::{
     emath::TSTransform, pos2, vec2,
 };
 use sim::command::{ActorSelector, Command};
+use sim::lab::roster::Roster;
 use sim::names::DisplayNames;
-use sim::roster::Roster;
 use sim::view::{ActorStatus, ClusterView};
 use sim::{ActorId, MessageId, TimelineData};
 

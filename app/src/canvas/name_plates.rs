@@ -5,7 +5,7 @@
 
 use eframe::egui::{Rect, Vec2, vec2};
 use sim::ActorId;
-use sim::roster::Roster;
+use sim::lab::roster::Roster;
 
 use super::actor_layout::{ActorGroupFrame, ActorLayout, ActorPosition, radius_with_status_rings};
 use super::decorations;

@@ -6,12 +6,12 @@
 //! sent at the same instant are grouped into a fan.
 
 use run::sorting::SharedSort;
-use sim::ordered::{SortedMap, SortedSet};
+use sim::collections::ordered::{SortedMap, SortedSet};
 use std::fmt;
 
 use eframe::egui::{Pos2, Vec2, vec2};
 use sim::command::{ActorSelector, Command, LinkSelector};
-use sim::timeline_data::{MessageOutcome, RoleCategory};
+use sim::trace::timeline_data::{MessageOutcome, RoleCategory};
 use sim::view::{ActiveFault, ActorStatus, InFlightMessageView};
 use sim::{ActorId, ClusterView, MessageId, Span, Time, TimelineData};
 
@@ -244,7 +244,7 @@ impl NetworkGeometryInputs<'_> {
     fn recent_messages(
         &self,
         window: Span,
-    ) -> impl Iterator<Item = (MessageId, sim::timeline_data::MessageArrow)> {
+    ) -> impl Iterator<Item = (MessageId, sim::trace::timeline_data::MessageArrow)> {
         let now = self.now();
         let range = self.story.arrow_indices_between(Time(now.0.saturating_sub(window.0)), now);
         let start = range.start.max(range.end.saturating_sub(MAX_RECENT_MESSAGES_SCANNED));

@@ -11,9 +11,9 @@ use eframe::egui::{
     vec2,
 };
 use sim::kit::{pluralize, with_indefinite_article};
+use sim::lab::roster::ActorIcon;
 use sim::names::{DisplayNames, NameKind};
-use sim::roster::ActorIcon;
-use sim::timeline_data::{Role, RoleCategory, TimelineActorState};
+use sim::trace::timeline_data::{Role, RoleCategory, TimelineActorState};
 use sim::view::{ActorStatus, ActorView};
 use sim::{ActorId, MessageId, Span, TimelineData};
 

@@ -5,7 +5,7 @@
 //! links that a drawn line crosses in as few `cut` commands as possible. It uses groups if the line separates the nodes, and
 //! the individual links otherwise.
 
-use sim::ordered::{SortedMap, SortedSet};
+use sim::collections::ordered::{SortedMap, SortedSet};
 
 use eframe::egui::{Pos2, Rect, Vec2, pos2};
 use sim::ActorId;

@@ -1,8 +1,8 @@
 //! The boundary of an active partition, and how its line and crosses keep clear of the links that still work.
 
 use eframe::egui::Pos2;
+use sim::collections::ordered::SortedMap;
 use sim::command::Command;
-use sim::ordered::SortedMap;
 use sim::view::ActiveFault;
 use sim::{ActorId, ClusterView};
 

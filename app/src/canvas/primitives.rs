@@ -3,7 +3,7 @@
 use std::f32::consts::TAU;
 
 use eframe::egui::{Color32, Mesh, Pos2, Rect, Shape, Stroke, Vec2, epaint::WHITE_UV, pos2, vec2};
-use sim::timeline_data::RoleCategory;
+use sim::trace::timeline_data::RoleCategory;
 
 use crate::theme::{self, Palette};
 use crate::within::Within;

@@ -4,7 +4,7 @@
 
 use eframe::egui::{Pos2, Rangef, Vec2, pos2};
 use sim::ActorId;
-use sim::ordered::SortedMap;
+use sim::collections::ordered::SortedMap;
 
 use crate::within::Within;
 

@@ -3,7 +3,7 @@
 use eframe::egui::{ColorImage, Key, Modifiers, Pos2, Theme, Ui, accesskit, pos2, vec2};
 use egui_kittest::{Harness, kittest::Queryable};
 use sim::command::{ActorSelector, Command};
-use sim::roster::{ActorIcon, Roster, node_ids};
+use sim::lab::roster::{ActorIcon, Roster, node_ids};
 use sim::{ClusterView, Time, TimelineData};
 
 use super::network_geometry::{

@@ -468,7 +468,7 @@ impl TextPlacer<'_> {
             return;
         }
         // An actor's own count includes expired timers, which would be mistaken for messages.
-        let mut queued: sim::ordered::SortedMap<ActorId, u32> = Default::default();
+        let mut queued: sim::collections::ordered::SortedMap<ActorId, u32> = Default::default();
         for flight in view.flights.iter().filter(|it| it.waiting) {
             *queued.entry(flight.to).or_default() += 1;
         }

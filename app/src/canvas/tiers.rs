@@ -6,7 +6,7 @@
 use eframe::egui::{Pos2, Rect, pos2};
 use sim::ActorId;
 use sim::kit::plural_form;
-use sim::roster::Roster;
+use sim::lab::roster::Roster;
 
 use super::actor_layout::{ActorLayout, ActorPosition, client_half_width_with_icon};
 use super::name_plate::{NamePlateContents, NamePlateSide};

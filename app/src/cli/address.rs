@@ -23,7 +23,7 @@ pub(super) enum Address {
 impl Address {
     /// Returns `None` for a file, and for a link that contains a run, a lesson or an assignment. Fails if the link leads nowhere.
     pub fn parse(file_or_link: &str) -> Result<Option<Self>, CliError> {
-        let payload = run::link::url_payload(file_or_link);
+        let payload = run::format::link::url_payload(file_or_link);
         let is_named = file_or_link.contains('#') && payload.starts_with(char::is_alphabetic);
         if !is_named
             || Path::new(file_or_link).exists()

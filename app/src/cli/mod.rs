@@ -21,41 +21,17 @@
 //! | `adapt` | builds a node from a student's MIT 6.5840 Raft |
 //! | `manual` | the manual pages |
 
-mod adapt;
 mod address;
-mod assignment_source;
-mod card_content;
-mod check;
-mod debug;
 pub(crate) mod entry;
-mod every_order;
-mod external;
-mod figure;
-mod grade;
-mod handout;
-mod hint;
-mod history;
-mod init;
-mod labs;
-mod lessons;
-mod link_previews;
 mod manual;
-mod missing_module;
-mod node;
 mod overwrite;
-mod run;
-mod run_spec;
-mod screenshot;
-mod serve;
-mod story;
-mod sweep;
-mod test;
-mod violation_search;
+pub(crate) mod programs;
+pub(crate) mod runs;
+pub(crate) mod teaching;
 #[cfg(windows)]
 mod win32;
 mod window;
 mod wording;
-mod worker;
 
 pub use window::LaunchTarget;
 
@@ -109,13 +85,13 @@ pub fn main() -> ExitCode {
 }
 
 fn run_process() -> ExitCode {
-    if std::env::args_os().skip(1).eq([worker::WORKER_MODE_FLAG]) {
-        return worker::worker_main();
+    if std::env::args_os().skip(1).eq([teaching::worker::WORKER_MODE_FLAG]) {
+        return teaching::worker::worker_main();
     }
-    if let Some(exit_code) = external::real_time::host_module_if_requested() {
+    if let Some(exit_code) = programs::external::real_time::host_module_if_requested() {
         return exit_code;
     }
-    worker::enable_worker_subprocesses();
+    teaching::worker::enable_worker_subprocesses();
     let (mut out, mut err) = (io::stdout(), io::stderr());
     let watched = err.is_terminal();
     #[cfg(windows)]
@@ -161,26 +137,34 @@ pub fn run_with_environment(
     };
     let done = match cli.command {
         None if let Some(folder) = args::python_module_request(&matches) => {
-            init::write_python_module(folder, &mut out)
+            programs::init::write_python_module(folder, &mut out)
         }
         None if let Some(args) = args::hint::HintArgs::read(&matches) => {
-            hint::run_hint_command(&args, &mut out)
+            programs::hint::run_hint_command(&args, &mut out)
         }
         None if let Some(args) = EveryOrderArgs::read(&matches) => {
-            every_order::run_every_order_command(&args, &mut out)
+            programs::every_order::run_every_order_command(&args, &mut out)
         }
-        None if let Some(args) = HandoutArgs::read(&matches) => handout::run_handout_command(&args, &mut out),
-        None if let Some(args) = AddKeyArgs::read(&matches) => handout::run_add_key_command(&args, &mut out),
-        None if let Some(args) = InitArgs::read(&matches) => init::run_init_command(&args, &mut out),
-        None if let Some(args) = TestArgs::read(&matches) => test::run_test_command(&args, &mut out),
+        None if let Some(args) = HandoutArgs::read(&matches) => {
+            teaching::handout::run_handout_command(&args, &mut out)
+        }
+        None if let Some(args) = AddKeyArgs::read(&matches) => {
+            teaching::handout::run_add_key_command(&args, &mut out)
+        }
+        None if let Some(args) = InitArgs::read(&matches) => {
+            programs::init::run_init_command(&args, &mut out)
+        }
+        None if let Some(args) = TestArgs::read(&matches) => {
+            programs::test::run_test_command(&args, &mut out)
+        }
         None => match (
             assignments_folder(&matches),
             AdaptArgs::read(&matches),
             args::class::variant_request(&matches),
         ) {
-            (Some(folder), ..) => handout::write_ready_assignments(&folder, &mut out),
-            (.., Some((path, student))) => handout::print_variant(path, student, &mut out),
-            (_, Some(args), _) => adapt::run_adapt_command(&args, &mut out),
+            (Some(folder), ..) => teaching::handout::write_ready_assignments(&folder, &mut out),
+            (.., Some((path, student))) => teaching::handout::print_variant(path, student, &mut out),
+            (_, Some(args), _) => programs::adapt::run_adapt_command(&args, &mut out),
             _ => window::run_window_command(
                 cli.file.or(cli.open).as_deref(),
                 &cli.program,
@@ -203,25 +187,25 @@ fn dispatch_command(
     out: &mut Console<'_>,
 ) -> Result<u8, CliError> {
     overwrite::ensure_inputs_not_overwritten(&command)?;
-    run_spec::warn_about_referenced_runs(&command, out);
+    runs::run_spec::warn_about_referenced_runs(&command, out);
     match command {
-        CliCommand::Labs { json } => labs::list_labs(json, out),
-        CliCommand::Lab { id, json } => labs::describe_lab(&id, json, out),
-        CliCommand::Run { what, to } => run::run_simulation_command(&what, &to, out),
-        CliCommand::Sweep(args) => sweep::run_sweep_command(&args, out),
-        CliCommand::Break(args) => violation_search::run_violation_search(&args, out),
+        CliCommand::Labs { json } => runs::labs::list_labs(json, out),
+        CliCommand::Lab { id, json } => runs::labs::describe_lab(&id, json, out),
+        CliCommand::Run { what, to } => runs::run::run_simulation_command(&what, &to, out),
+        CliCommand::Sweep(args) => runs::sweep::run_sweep_command(&args, out),
+        CliCommand::Break(args) => runs::violation_search::run_violation_search(&args, out),
         CliCommand::Replay { from, to } => {
-            run::run_replay_command(&from, &to, InspectOptions::read(matches).as_ref(), out)
+            runs::run::run_replay_command(&from, &to, InspectOptions::read(matches).as_ref(), out)
         }
-        CliCommand::Debug(args) => debug::run_debug_command(&args, out),
-        CliCommand::Figure(args) => figure::run_figure_command(&args, out),
-        CliCommand::Check(args) => check::run_check_command(&args, out),
-        CliCommand::Node(args) => node::run_node_command(&args, out),
-        CliCommand::Lesson { order: command } => lessons::run_lesson_command(&command, out),
-        CliCommand::Grade(args) => grade::run_grade_command(&args, class, out),
-        CliCommand::Serve(args) => serve::run_serve_command(&args, out),
+        CliCommand::Debug(args) => programs::debug::run_debug_command(&args, out),
+        CliCommand::Figure(args) => runs::figure::run_figure_command(&args, out),
+        CliCommand::Check(args) => runs::check::run_check_command(&args, out),
+        CliCommand::Node(args) => programs::node::run_node_command(&args, out),
+        CliCommand::Lesson { order: command } => teaching::lessons::run_lesson_command(&command, out),
+        CliCommand::Grade(args) => teaching::grade::run_grade_command(&args, class, out),
+        CliCommand::Serve(args) => teaching::serve::run_serve_command(&args, out),
         CliCommand::Picture(picture) => {
-            screenshot::run_screenshot_command(&picture, args::wants_only_scene(matches), out)
+            runs::screenshot::run_screenshot_command(&picture, args::wants_only_scene(matches), out)
         }
         CliCommand::Completions { shell } => {
             let mut script = Vec::new();

@@ -6,8 +6,9 @@ use console::{CliError, Console, truncate_for_error_message};
 use eframe::egui::ViewportBuilder;
 use eframe::icon_data::from_png_bytes;
 
+use super::EXIT_OK;
 use super::address::Address;
-use super::{EXIT_OK, run_spec};
+use super::runs::run_spec;
 use crate::files::{local_lessons, program_folder};
 use crate::shell::App;
 use crate::state::learning::user_lessons::UserLessonContent;
@@ -70,7 +71,7 @@ fn open_run_with_program(
         )
     })?;
     let mut opened = run_spec::load_run(file_or_link)?;
-    super::external::attach_external_program(program, &mut opened.run)?;
+    super::programs::external::attach_external_program(program, &mut opened.run)?;
     Ok(opened)
 }
 

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use ::run::guarantees;
 use ::run::report::OperationCounts;
+use ::run::verdict::guarantees;
 use serde_json::Value;
 use sim::Lab;
 use sim::kit::{capitalized, join_as_prose_list, plural_form, pluralize};

@@ -1,9 +1,9 @@
 //! Outlines what a diagram's marks point at, and places their badges.
 
 use eframe::egui::{Pos2, Rect, Vec2, vec2};
-use run::diagram::{Anchor, Tint};
-use run::scene::Mark;
-use sim::timeline_data::MessageOutcome;
+use run::pictures::diagram::{Anchor, Tint};
+use run::pictures::scene::Mark;
+use sim::trace::timeline_data::MessageOutcome;
 
 use super::geometry::point_on;
 use super::labels::{ARROW_COST, Label, Labeller, RIVAL_COST, Style, arrow_text, badge_within, square};

@@ -1,7 +1,7 @@
 //! Says where a diagram has the candidates of a question that is answered by pointing.
 
 use eframe::egui::Pos2;
-use run::diagram::Anchor;
+use run::pictures::diagram::Anchor;
 
 use super::geometry::{distance_to_path, path_length, point_on};
 use super::labels::square;

@@ -1,7 +1,7 @@
 //! Gives a diagram's actors and values colours that are easy to tell apart.
 
 use eframe::egui::Color32;
-use run::diagram::{MessageDiagram, Tint};
+use run::pictures::diagram::{MessageDiagram, Tint};
 
 use crate::theme::Palette;
 

@@ -1,9 +1,9 @@
 //! The strip after the last event in move mode, in which dashed ghosts show what the move that is pointed at would do.
 
 use eframe::egui::{Align2, Color32, Pos2, Rect, Shape, Stroke, Vec2, vec2};
-use run::diagram::{Forecast, MessageDiagram};
+use run::pictures::diagram::{Forecast, MessageDiagram};
 use sim::kit::pluralize;
-use sim::timeline_data::{MessageOutcome, RoleCategory};
+use sim::trace::timeline_data::{MessageOutcome, RoleCategory};
 
 use super::geometry::{Flow, Geometry};
 use super::labels::{ARROW_COST, Measure, Style, square};

@@ -3,9 +3,9 @@
 //! The code thinks in two axes, *along* the lanes and *across* them, so that it serves both directions of time.
 
 use eframe::egui::{Pos2, Rect, Vec2, pos2, vec2};
-use run::diagram::{Arrow, MessageDiagram, Period, PeriodKind};
+use run::pictures::diagram::{Arrow, MessageDiagram, Period, PeriodKind};
 use sim::EventId;
-use sim::timeline_data::MessageOutcome;
+use sim::trace::timeline_data::MessageOutcome;
 
 use crate::within::Within;
 

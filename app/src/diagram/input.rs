@@ -1,9 +1,9 @@
 //! What the pointer and the keyboard do in a diagram.
 
 use eframe::egui::{CursorIcon, EventFilter, Key, Modifiers, Response};
-use run::diagram::{Arrow, Point};
+use run::pictures::diagram::{Arrow, Point};
 use sim::EventId;
-use sim::timeline_data::MessageOutcome;
+use sim::trace::timeline_data::MessageOutcome;
 
 use super::geometry::{distance_to_path, point_on};
 use super::labels::roughly;

@@ -1,9 +1,9 @@
 //! Places the labels of a diagram's values, periods, arrows and waits.
 
 use eframe::egui::{Pos2, Rect, Vec2, vec2};
-use run::diagram::{Anchor, Arrow, MessageDiagram, PeriodKind, Tint};
+use run::pictures::diagram::{Anchor, Arrow, MessageDiagram, PeriodKind, Tint};
 use sim::time::Span;
-use sim::timeline_data::MessageOutcome;
+use sim::trace::timeline_data::MessageOutcome;
 
 use super::geometry::{BREAK_SIGN_SIZE, Flow, Geometry, ValueSizes, distance_to_path, point_on};
 use super::placer::{Candidate, Placer, around, beside_path, path_crosses};

@@ -1,8 +1,8 @@
 //! Lays out a diagram: its geometry, its colours, the outlines of its marks, and as many labels as fit, the most important first.
 
 use eframe::egui::{Pos2, Rect, Vec2, vec2};
-use run::diagram::{Anchor, MessageDiagram};
-use run::scene::Mark;
+use run::pictures::diagram::{Anchor, MessageDiagram};
+use run::pictures::scene::Mark;
 
 use super::badges::MAX_GROUP_SPREAD;
 use super::colours::Colours;

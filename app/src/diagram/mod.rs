@@ -1,4 +1,4 @@
-//! Draws the message diagram of a run, which `run::diagram` describes.
+//! Draws the message diagram of a run, which `run::pictures::diagram` describes.
 //!
 //! `layout` decides where everything goes, with `geometry` for the lines, and `labels`, `badges` and `placer` for the texts. Its result
 //! is kept until the diagram or its size changes. `paint` and `input` run in every frame. `forecast` adds the preview of a move,
@@ -23,9 +23,9 @@ use eframe::egui::{
     WidgetInfo, pos2, vec2,
 };
 use run::Playback;
-use run::diagram::{Anchor, Cone, DiagramSpec, LiveDiagram, MessageDiagram, Tally, Tint};
 use run::moves::Preview;
-use run::scene::Mark;
+use run::pictures::diagram::{Anchor, Cone, DiagramSpec, LiveDiagram, MessageDiagram, Tally, Tint};
+use run::pictures::scene::Mark;
 use sim::EventId;
 use sim::kit::{join_as_prose_list, pluralize};
 

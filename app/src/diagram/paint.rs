@@ -6,10 +6,10 @@ use std::sync::Arc;
 use eframe::egui::epaint::TextShape;
 use eframe::egui::{Color32, Galley, Pos2, Rect, Shape, Stroke, StrokeKind, Ui, Vec2, vec2};
 use run::Playback;
-use run::diagram::{Anchor, Arrow, Cone, MessageDiagram, Period, PeriodKind, Tint};
-use run::scene::Mark;
+use run::pictures::diagram::{Anchor, Arrow, Cone, MessageDiagram, Period, PeriodKind, Tint};
+use run::pictures::scene::Mark;
 use sim::EventId;
-use sim::timeline_data::{MessageOutcome, RoleCategory};
+use sim::trace::timeline_data::{MessageOutcome, RoleCategory};
 
 use super::badges::BADGE_GAP;
 use super::geometry::{BREAK_SIGN_SIZE, Flow, point_on};

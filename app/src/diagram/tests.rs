@@ -3,10 +3,10 @@
 use eframe::egui::{Key, Pos2, Rect, Vec2, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
-use run::diagram::{DiagramSpec, MessageDiagram};
-use run::scene::{Mark, Target};
+use run::pictures::diagram::{DiagramSpec, MessageDiagram};
+use run::pictures::scene::{Mark, Target};
 use run::{Playback, Run};
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::command::{parse_command, parse_timed_command};
 use sim::{ActorId, Time};
 
@@ -58,7 +58,7 @@ fn no_label_overlaps_or_is_clipped_and_every_mark_has_a_badge_in_any_lab() {
         playback.set_max_events(3_000);
         playback.advance_to(Time::millis(2_500));
         let diagram = MessageDiagram::of(&playback, &DiagramSpec::default(), &[]);
-        let mark = |(index, point): (usize, &run::diagram::Point)| Mark {
+        let mark = |(index, point): (usize, &run::pictures::diagram::Point)| Mark {
             index,
             phrase: String::new(),
             label: Some("a marked event".to_owned()),

@@ -1,11 +1,13 @@
 //! Exports part of a run as a file. SVG uses the app's colours, PNG is rendered by the app's timeline widget, and the other
-//! formats come straight from [`run::export`].
+//! formats come straight from [`run::format::export`].
 
 use eframe::egui::{Color32, Frame, Theme, vec2};
 use run::Run;
-use run::export::svg::{DiagramStyle, Rgb};
-use run::export::{ExportFormat, ExportSelection, ExportSource, TimeRange, mermaid, perfetto, shiviz, svg};
-use run::scene::FigureContent;
+use run::format::export::svg::{DiagramStyle, Rgb};
+use run::format::export::{
+    ExportFormat, ExportSelection, ExportSource, TimeRange, mermaid, perfetto, shiviz, svg,
+};
+use run::pictures::scene::FigureContent;
 use sim::{RunPosition, TimelineData};
 
 use crate::action::{ExportRequest, Selection};

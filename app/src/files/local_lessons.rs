@@ -6,8 +6,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use lessons::file::MAX_LESSON_FILE_BYTES;
-use lessons::folder::COURSE_FILE_NAME;
+use lessons::format::file::MAX_LESSON_FILE_BYTES;
+use lessons::library::folder::COURSE_FILE_NAME;
 use lessons::{CourseFileKind, LessonFolder};
 
 use crate::state::learning::user_lessons::UserLessonContent;
@@ -46,7 +46,7 @@ fn read_unexpanded(path: &Path) -> Result<Vec<(String, String)>, String> {
             )));
         }
         let bytes = fs::read(&file).map_err(|error| cannot(error.to_string()))?;
-        found.push((name, lessons::text_decoding::decode_text_file(&bytes).map_err(cannot)?));
+        found.push((name, lessons::format::text_decoding::decode_text_file(&bytes).map_err(cannot)?));
     }
     Ok(found)
 }

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use console::program_folder::{ASSIGNMENT_FILE, load_program, main_file_like};
 use lessons::{CourseFileKind, LessonFolder};
-use sim::code::files::ProgramFile;
+use sim::lab::code::files::ProgramFile;
 
 use super::local_lessons;
 use crate::state::State;
@@ -284,7 +284,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("program.zip");
         let program = format!("# ==> main.py <==\n{MAIN}\n# ==> log.py <==\nx = 1\n");
-        fs::write(&path, crate::state::programs::zip::pack(&sim::code::files::spans(&program))).unwrap();
+        fs::write(&path, crate::state::programs::zip::pack(&sim::lab::code::files::spans(&program))).unwrap();
         assert!(is_program(&path));
 
         let mut state = State::at_welcome_screen(SavedState::default());

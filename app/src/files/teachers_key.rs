@@ -1,6 +1,6 @@
 //! Gives a new assignment its teacher's key.
 
-use lessons::assignment::key::Key;
+use lessons::assignment::marking::key::Key;
 
 /// Returns the `text` of an assignment that has no key, with a key from the system's source of randomness.
 pub(crate) fn with_new_key(text: &str) -> Result<String, String> {

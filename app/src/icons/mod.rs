@@ -10,7 +10,7 @@ mod symbols;
 use std::cell::RefCell;
 
 use eframe::egui::{Color32, Painter, Pos2, Rect, Response, Sense, Shape, Ui, Vec2};
-use sim::roster::ActorIcon;
+use sim::lab::roster::ActorIcon;
 use sim::whiteboard::ItemIcon;
 
 use pen::IconPen;

@@ -2,7 +2,7 @@
 //!
 //! The canvas paints one for every actor in every frame, so each is a few plain strokes without round joints.
 
-use sim::roster::ActorIcon;
+use sim::lab::roster::ActorIcon;
 
 use super::pen::IconPen;
 

@@ -1,7 +1,7 @@
 //! Draws a finished step for its lesson's page.
 
 use eframe::egui::{Theme, Vec2, vec2};
-use run::export::escape_markup;
+use run::format::export::escape_markup;
 
 use super::PageFile;
 use crate::files::export::describe_scene;

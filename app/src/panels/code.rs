@@ -13,10 +13,10 @@ mod typeahead;
 
 use eframe::egui::text::LayoutJob;
 use eframe::egui::{Align, Context, Id, Key, Layout, Modifiers, Popup, ScrollArea, Ui, UiBuilder};
-use run::failure_search::SearchGoal;
-use sim::code::files;
-use sim::code::{Language, ProgramError};
+use run::search::failure_search::SearchGoal;
 use sim::kit::capitalized;
+use sim::lab::code::files;
+use sim::lab::code::{Language, ProgramError};
 
 use crate::action::{InternalAction, RunEdit, SidePanelTab, UiAction, ViolationSearchAction, WorkAction};
 use crate::icons::Icon;
@@ -156,7 +156,7 @@ impl ProgramPanel {
             ));
             return;
         };
-        if let Some(description) = running.strip_prefix(sim::code::EXTERNAL_PROGRAM_HEADER) {
+        if let Some(description) = running.strip_prefix(sim::lab::code::EXTERNAL_PROGRAM_HEADER) {
             widgets::heading(ui, 3, theme::heading_text("Your program"));
             ui.label("The nodes run an external program. The debugger shows its standard error.");
             ui.label(theme::muted_text(ui, description.replace("// ", "").trim()));

@@ -2,7 +2,7 @@
 
 use eframe::egui::{Id, Key, Modal, Ui};
 use run::Playback;
-use run::export::{ExportFormat, TimeRange};
+use run::format::export::{ExportFormat, TimeRange};
 use sim::{Span, Time};
 
 use crate::action::{self, UiAction};

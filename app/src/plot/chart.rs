@@ -9,8 +9,8 @@
 use std::fmt;
 
 use eframe::egui::{Align2, Pos2, Rect, Role, Sense, Shape, Stroke, Ui, WidgetInfo, pos2, vec2};
-use run::figure::distribution::HistogramBin;
-use run::figure::provenance;
+use run::pictures::figure::distribution::HistogramBin;
+use run::pictures::figure::provenance;
 use sim::figure::{self, CurveDataSource};
 
 use super::line_style::{self, DashPattern, LineStyle};

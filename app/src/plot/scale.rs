@@ -1,7 +1,7 @@
 //! Linear and logarithmic scales, which map values to screen coordinates and choose round ticks.
 
 use eframe::egui::Rangef;
-use run::figure::distribution::round_up_to_nice_step;
+use run::pictures::figure::distribution::round_up_to_nice_step;
 
 use crate::number_format::format_number;
 use crate::within::Within;

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use eframe::egui::{Color32, Pos2, Rect, Vec2, pos2};
-use run::export::escape_markup;
+use run::format::export::escape_markup;
 
 use super::chart::{Chart, ChartLayout, DataSourceByCurve, Series, Y_AXIS_LABEL_WIDTH};
 use super::scale::AxisScale;

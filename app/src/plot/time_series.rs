@@ -12,7 +12,7 @@ use eframe::egui::{
     pos2, vec2,
 };
 use run::Playback;
-use run::plot::{self, Plot, PlotDataCache, PlotLine, PlotLineSource};
+use run::pictures::plot::{self, Plot, PlotDataCache, PlotLine, PlotLineSource};
 use sim::{RunPosition, Time};
 
 use super::line_style::{self, DashPattern, LineStyle};

@@ -1,7 +1,7 @@
 //! Display titles for a figure's curves. A curve's name is a stable ID, which JSON and CSV exports use; charts show its title
 //! instead.
 
-use run::figure::{SimulatedCurve, compare};
+use run::pictures::figure::{SimulatedCurve, compare};
 use sim::Lab;
 use sim::figure::{CurveDataSource, Figure};
 

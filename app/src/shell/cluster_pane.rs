@@ -179,7 +179,7 @@ pub(super) fn canvas_ui(
     canvas.set_display_names(lab.names());
     canvas.are_messages_moving = state.pace.is_playing();
     // Omit the name plates on a newcomer's screen, which stays plain and has its lists in their place.
-    let no_cast = sim::roster::Roster::default();
+    let no_cast = sim::lab::roster::Roster::default();
     canvas.set_actor_descriptions(if is_beginner_mode || shown.lists {
         &no_cast
     } else {

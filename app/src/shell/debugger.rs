@@ -2,7 +2,7 @@
 //! share an area as tabs.
 
 use eframe::egui::{Align, CentralPanel, Frame, Layout, Margin, Panel, Rect, Ui, UiBuilder, vec2};
-use run::scene::FigureContent;
+use run::pictures::scene::FigureContent;
 
 use super::divider::resize_handle_ui;
 use super::phone_layout::bottom_bar_ui;
@@ -78,7 +78,7 @@ fn answers(state: &State) -> Vec<Answer> {
         (tests, state.is_program_editable() && state.has_tests_tab()),
         (
             Answer::Stack,
-            state.is_program_editable() && state.program_language() == sim::code::Language::Python,
+            state.is_program_editable() && state.program_language() == sim::lab::code::Language::Python,
         ),
         (Answer::History, debugger.values.has_history()),
         (Answer::Origin, debugger.questions.has_origin()),

@@ -3,7 +3,7 @@
 //! A picture is painted in a context of its own, where nothing is pointed at and controls are not drawn.
 
 use eframe::egui::{Theme, Ui, Vec2, vec2};
-use run::export::ExportFormat;
+use run::format::export::ExportFormat;
 
 use super::cluster_views::{preferred_timeline_height, timeline_ui};
 use super::{App, PanelStates, SCREENSHOT_SETTLE_FRAMES, with_clipped_ui};

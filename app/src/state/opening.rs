@@ -1,7 +1,7 @@
 //! Opens a lab, a link or a file in place of the current run.
 
 use lessons::CourseFileKind;
-use run::pasted_link::ExtractLinkError;
+use run::format::pasted_link::ExtractLinkError;
 use run::{Playback, Run};
 use sim::{Lab, RunPosition, Time};
 
@@ -71,15 +71,16 @@ impl State {
             self.queued_actions.push(DebugAction::Run(info.command));
             return Ok(());
         }
-        let link = if run::text_format::has_run_header(text) || ProblemAddress::parse(text).is_some() {
+        let link = if run::format::text_format::has_run_header(text) || ProblemAddress::parse(text).is_some()
+        {
             Err(ExtractLinkError::NoLinkFound)
         } else {
-            run::pasted_link::extract_link(text)
+            run::format::pasted_link::extract_link(text)
         };
         let text = match &link {
             Ok(link) => link.as_str(),
             Err(ExtractLinkError::NoLinkFound)
-                if run::text_format::has_run_header(text) || text.starts_with("potholes ") =>
+                if run::format::text_format::has_run_header(text) || text.starts_with("potholes ") =>
             {
                 self.show_opened_run(
                     Run::parse_checking_truncation(text, catalog::labs())
@@ -140,7 +141,7 @@ impl State {
         if self.try_load_progress_file(name, bytes) {
             return;
         }
-        let decoded = lessons::text_decoding::decode_text_file(bytes);
+        let decoded = lessons::format::text_decoding::decode_text_file(bytes);
         let (is_text, text) = (decoded.is_ok(), decoded.unwrap_or_default());
         if is_text && CourseFileKind::detect(name, &text).is_some() {
             return match UserLessonContent::parse(name, &text) {
@@ -152,8 +153,8 @@ impl State {
             };
         }
         // Longer files can only be histories.
-        let text = if bytes.len() <= 2 * run::link::MAX_LINK_CHARS { text } else { String::new() };
-        let is_run = run::text_format::has_run_header(&text);
+        let text = if bytes.len() <= 2 * run::format::link::MAX_LINK_CHARS { text } else { String::new() };
+        let is_run = run::format::text_format::has_run_header(&text);
         let opened = if [".py", ".rhai"].iter().any(|ending| name.to_lowercase().ends_with(ending)) && !is_run
         {
             self.open_program_files(&[(name, bytes)])
@@ -164,7 +165,10 @@ impl State {
             self.open_link_or_run_text(&text).map_err(|error| format!("{name}: {error}"))
         } else {
             match ImportedHistorySession::open(name, bytes) {
-                Err(_) if run::pasted_link::extract_link(&text) != Err(ExtractLinkError::NoLinkFound) => {
+                Err(_)
+                    if run::format::pasted_link::extract_link(&text)
+                        != Err(ExtractLinkError::NoLinkFound) =>
+                {
                     self.open_link_or_run_text(&text).map_err(|error| format!("{name}: {error}"))
                 }
                 history => history.map(|history| self.show_history(history)),

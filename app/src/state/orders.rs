@@ -1,7 +1,7 @@
 //! Checks every order of moves, a slice in each frame, and opens the runs that the check finds.
 
-use run::every_order::{self, Counts};
-use run::order_check::{OrderSearch, Path, Position};
+use run::search::every_order::{self, Counts};
+use run::search::order_check::{OrderSearch, Path, Position};
 
 use super::failures::search_task::TestedProgram;
 use super::{MAKE_PREDICTION_FIRST_MESSAGE, State};

@@ -1,7 +1,7 @@
 //! The scene of the open lesson step or story, and the choice between it and the workbench.
 
 use lessons::StepPhase;
-use run::scene::{FigureContent, Scene};
+use run::pictures::scene::{FigureContent, Scene};
 use sim::EventId;
 
 use super::State;

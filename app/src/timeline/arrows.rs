@@ -8,7 +8,7 @@
 use std::ops::Range;
 
 use eframe::egui::{Color32, Pos2, Rect, Shape};
-use sim::timeline_data::{MessageArrow, MessageOutcome};
+use sim::trace::timeline_data::{MessageArrow, MessageOutcome};
 use sim::{ActorId, MessageId, TimelineData};
 
 use super::viewport::TimelineViewport;

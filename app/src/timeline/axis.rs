@@ -6,7 +6,7 @@
 
 use eframe::egui::Rangef;
 use sim::Time;
-use sim::timeline_data::MessageArrows;
+use sim::trace::timeline_data::MessageArrows;
 
 use crate::within::Within;
 

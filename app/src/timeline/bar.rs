@@ -2,8 +2,8 @@
 
 use eframe::egui::{Align2, Rect, Sense, Shape, Ui, pos2, vec2};
 use sim::Time;
-use sim::groups::Groups;
-use sim::timeline_data::{RoleCategory, TimelineActorState};
+use sim::environment::groups::Groups;
+use sim::trace::timeline_data::{RoleCategory, TimelineActorState};
 
 use super::arrows::ArrowFilter;
 use super::axis::{AxisSpacing, TimeAxis, VisibleRange};

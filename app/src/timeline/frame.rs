@@ -1,7 +1,7 @@
 //! Paints one frame of the timeline, from the back layer to the front.
 
 use eframe::egui::{self, Align2, Rect, Shape, pos2, vec2};
-use sim::roster::ActorKind;
+use sim::lab::roster::ActorKind;
 
 use super::arrows::{ArrowDetailLevel, ArrowFilter};
 use super::hit_testing::TimelineHitAreas;

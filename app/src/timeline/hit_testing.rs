@@ -1,10 +1,10 @@
 //! Hit testing, tooltips and accessible names for the timeline.
 
 use eframe::egui::{self, Pos2, Rect, Role, Sense, Ui, WidgetInfo};
+use sim::command::moves::ModeCommand;
 use sim::kit::capitalized;
-use sim::moves::ModeCommand;
 use sim::names::DisplayNames;
-use sim::timeline_data::{ExecutedCommand, OperationOutcome, OperationRecord, TimelineActorState};
+use sim::trace::timeline_data::{ExecutedCommand, OperationOutcome, OperationRecord, TimelineActorState};
 use sim::{EventId, MessageId, OperationId, Time, TimelineData};
 
 use super::TimelineInputs;
@@ -47,8 +47,8 @@ impl TimelineHitAreas {
     /// The areas of a frame that has only `flags`, each of which is one of `marks`.
     pub(super) fn of_flags(
         arrow_filter: ArrowFilter,
-        marks: &[sim::timeline_data::ExecutedCommand],
-        flags: Vec<(Rect, &sim::timeline_data::ExecutedCommand)>,
+        marks: &[sim::trace::timeline_data::ExecutedCommand],
+        flags: Vec<(Rect, &sim::trace::timeline_data::ExecutedCommand)>,
     ) -> Self {
         let place = |mark| marks.iter().position(|other| std::ptr::eq(other, mark));
         let executed_command_flag_rects =
@@ -90,7 +90,7 @@ pub(super) fn state_band_at(
     if !known {
         return None;
     }
-    let near = |band: &sim::timeline_data::ActorStatePeriod| {
+    let near = |band: &sim::trace::timeline_data::ActorStatePeriod| {
         (painter.sight.axis.time_to_x(band.from) - pointer.x).abs()
     };
     let bands = timeline.lane(*actor).map_or(&[][..], |lane| &lane.bands[..]);
@@ -154,7 +154,8 @@ fn find_operation(timeline: &TimelineData, id: OperationId) -> Option<&Operation
 
 fn command_heading(names: DisplayNames, timeline: &TimelineData, executed: &ExecutedCommand) -> String {
     let earlier = timeline.marks.iter().take_while(|mark| mark.event < executed.event);
-    let switch = earlier.filter(|mark| &*mark.word == sim::moves::KEYWORD && !mark.nothing_to_do).last();
+    let switch =
+        earlier.filter(|mark| &*mark.word == sim::command::moves::KEYWORD && !mark.nothing_to_do).last();
     let is_move = switch
         .and_then(|mark| ModeCommand::of(&mark.command()?))
         .is_some_and(|last| last != ModeCommand::Off);
@@ -215,10 +216,10 @@ pub(super) fn tooltip_heading_and_body(
             let hidden = !inputs.future && arrow.ended > inputs.moment.at;
             let until = match arrow.end {
                 _ if hidden => format!("Sent at {}, still in flight", arrow.sent),
-                sim::timeline_data::MessageOutcome::InFlight => {
+                sim::trace::timeline_data::MessageOutcome::InFlight => {
                     format!("Sent at {}, still in flight", arrow.sent)
                 }
-                sim::timeline_data::MessageOutcome::Delivered => {
+                sim::trace::timeline_data::MessageOutcome::Delivered => {
                     format!("Sent at {}, delivered at {}", arrow.sent, arrow.ended)
                 }
                 lost => format!(

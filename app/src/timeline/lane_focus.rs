@@ -4,7 +4,7 @@
 use crate::action::TimelineAutoFitTarget;
 use eframe::egui::{Align2, pos2};
 use run::Playback;
-use sim::roster::ActorKind;
+use sim::lab::roster::ActorKind;
 use sim::{ActorId, Time, TimelineData};
 
 use super::paint::TimelinePainter;

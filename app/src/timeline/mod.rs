@@ -44,8 +44,8 @@ mod zoom;
 
 use eframe::egui::{Pos2, Rect, Response, Sense, Ui, pos2};
 use run::Playback;
+use sim::lab::roster::ActorKind;
 use sim::names::DisplayNames;
-use sim::roster::ActorKind;
 use sim::view::InFlightMessageView;
 use sim::{ActorId, MessageId, OperationId, RunPosition, Time, TimelineData};
 

@@ -4,7 +4,7 @@
 
 use eframe::egui::{Align2, CornerRadius, Rect, Shape, Stroke, StrokeKind, epaint::RectShape, pos2, vec2};
 use run::sorting::SharedSort;
-use sim::timeline_data::{OperationOutcome, OperationRecord};
+use sim::trace::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{ActorId, OperationId, Time, TimelineData};
 
 use super::paint::TimelinePainter;

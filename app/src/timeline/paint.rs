@@ -7,7 +7,9 @@ use eframe::egui::{
 use sim::command::{Command, LinkSelector};
 use sim::kit::join_with;
 use sim::names::DisplayNames;
-use sim::timeline_data::{ActorStatePeriod, ExecutedCommand, RoleCategory, TimelineActorState, TimelineLane};
+use sim::trace::timeline_data::{
+    ActorStatePeriod, ExecutedCommand, RoleCategory, TimelineActorState, TimelineLane,
+};
 use sim::{Time, TimelineData};
 
 use super::arrows::CAUSAL_FILTER_FADE_OF_255;

@@ -1,7 +1,7 @@
 //! The timeline's viewport, and the endpoints of each message's arrow within it.
 
 use eframe::egui::{Pos2, pos2};
-use sim::timeline_data::{MessageArrow, MessageOutcome};
+use sim::trace::timeline_data::{MessageArrow, MessageOutcome};
 use sim::view::InFlightMessageView;
 use sim::{MessageId, Time};
 

@@ -1,7 +1,7 @@
 //! Places the outlines, badges and labels of a scene's marks on a panel's items.
 
 use eframe::egui::{Align2, Pos2, Rect, Vec2, pos2, vec2};
-use run::scene::Mark;
+use run::pictures::scene::Mark;
 
 use super::mark_outlines::{self, Drawing, MarkOutline};
 use crate::widgets::marks::BADGE_SIZE;
@@ -307,7 +307,7 @@ fn places_around(outline: Rect, width: f32, side_cost: f32, bounds: Rect) -> Vec
 #[cfg(test)]
 mod tests {
     use super::*;
-    use run::scene::Target;
+    use run::pictures::scene::Target;
     use sim::whiteboard::{DiagramItem, ItemStyle};
 
     fn cell(left: f32, top: f32, text: &str) -> (Rect, DiagramItem) {

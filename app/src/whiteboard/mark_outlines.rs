@@ -1,7 +1,7 @@
 //! Decides which lines surround the items that a mark points at.
 
 use eframe::egui::Rect;
-use run::scene::Mark;
+use run::pictures::scene::Mark;
 use sim::whiteboard::{DiagramItem, ItemStyle};
 
 use crate::widgets::pointing::clear_of_text;

@@ -4,7 +4,7 @@ use eframe::egui::{
     Align2, Rect, Role, ScrollArea, Sense, StrokeKind, Ui, UiBuilder, Vec2, WidgetInfo, vec2,
 };
 use run::Playback;
-use run::scene::{Mark, PanelSpec};
+use run::pictures::scene::{Mark, PanelSpec};
 use sim::whiteboard::{Diagram, Grid, ItemStyle, Panel};
 
 use super::diagram_painter::DiagramPainter;
@@ -246,7 +246,7 @@ impl PanelView {
 mod tests {
     use eframe::egui::Pos2;
     use egui_kittest::Harness;
-    use run::scene::Target;
+    use run::pictures::scene::Target;
     use sim::{ActorId, RunPosition, Time};
 
     use super::*;

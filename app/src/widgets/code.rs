@@ -16,8 +16,8 @@ use eframe::egui::{
     Response, ScrollArea, Shape, Stroke, StrokeKind, TextBuffer, TextEdit, Ui, UiBuilder, accesskit, pos2,
     text_edit::TextEditOutput, vec2,
 };
-use sim::code::files::FileSpan;
-use sim::code::{Language, TokenKind};
+use sim::lab::code::files::FileSpan;
+use sim::lab::code::{Language, TokenKind};
 
 use crate::theme::{self, Palette, TextSize, spacing};
 pub(crate) use annotations::{Annotation, LineRequest};

@@ -7,7 +7,7 @@ use std::fmt::Debug;
 use std::hash::Hash;
 
 use eframe::egui::{Align2, Color32, Context, CursorIcon, Id, Pos2, Rect, Response, Sense, Ui, Vec2};
-use run::scene::Mark;
+use run::pictures::scene::Mark;
 
 use crate::theme::{self, FontWeight, TextSize};
 

@@ -3,7 +3,7 @@
 //! A figure reports only the outlines of its items. The caller of [`collect`] paints them and handles input, so all figures behave alike.
 
 use eframe::egui::{Context, Id, Pos2, Rect, Ui, Vec2};
-use run::scene::{Candidates, Target};
+use run::pictures::scene::{Candidates, Target};
 use sim::whiteboard::DiagramItem;
 use sim::{ActorId, MessageId};
 

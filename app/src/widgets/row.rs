@@ -6,7 +6,7 @@ use eframe::egui::{
     CornerRadius, CursorIcon, Galley, Label, Pos2, Rect, Response, RichText, Role, Sense, Stroke, StrokeKind,
     Ui, pos2, vec2,
 };
-use run::scene::Mark;
+use run::pictures::scene::Mark;
 
 use super::chip::verdict_icon;
 use super::marks;

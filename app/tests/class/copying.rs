@@ -3,7 +3,7 @@
 use std::fs;
 
 use lessons::Assignment;
-use lessons::link_encoding::encode_text_for_url;
+use lessons::format::link_encoding::encode_text_for_url;
 use serde_json::{Value, json};
 use sim::{ProgramSource, RunPosition};
 
@@ -37,7 +37,7 @@ fn the_next_stages_starter_gets_no_mark() {
     assert_eq!(say_if(&["init", "log", &folder.file("ada")], false).code, 0);
 
     // The first two tests are enough, and are quicker.
-    let text = lessons::project::find("election").unwrap().text().unwrap();
+    let text = lessons::library::project::find("election").unwrap().text().unwrap();
     let third_test = text.match_indices("\ntest:").nth(2).unwrap().0;
     let header_end = text.find("\n---\n").unwrap();
     write_files(&folder, &[("task.md", format!("{}{}", &text[..third_test], &text[header_end..]))]);

@@ -3,7 +3,7 @@
 use std::io::Write;
 
 use lessons::Assignment;
-use lessons::assignment::variants::personalize;
+use lessons::assignment::format::variants::personalize;
 use potholes::state::problems::assignment::assignment_link_params;
 use sim::RunPosition;
 

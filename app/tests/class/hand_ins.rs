@@ -3,7 +3,7 @@
 use std::fs;
 
 use serde_json::{Value, json};
-use sim::random::{KeyedRng, RandomPurpose};
+use sim::environment::random::{KeyedRng, RandomPurpose};
 
 use super::gradebook::{column, zip};
 use super::projects::{Files, MAIN, PARTLY_RIGHT, RIGHT, TASK, WRONG, files, write_files};

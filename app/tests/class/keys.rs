@@ -3,8 +3,8 @@
 use std::fs;
 
 use lessons::Assignment;
-use lessons::assignment::variants::personalize;
-use lessons::link_encoding::{decode_text_from_url, encode_text_for_url};
+use lessons::assignment::format::variants::personalize;
+use lessons::format::link_encoding::{decode_text_from_url, encode_text_for_url};
 use sim::RunPosition;
 
 use crate::support::{Folder, Said, say_if};

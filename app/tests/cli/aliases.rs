@@ -53,7 +53,7 @@ fn break_accepts_the_alias_of_every_guarantee() {
         let word = lab.names().alias_or_id(NameKind::Guarantee, invariant.name);
         let (_, search) = json(&["break", "raft", "--guarantee", word, "--budget", "0s", "--json"]);
         assert_eq!(search["guarantee"], invariant.name);
-        assert_eq!(search["title"], *run::guarantees::describe_guarantee(lab, invariant.name).title);
+        assert_eq!(search["title"], *run::verdict::guarantees::describe_guarantee(lab, invariant.name).title);
         assert_eq!(search["alias"].as_str(), Some(word).filter(|word| *word != invariant.name));
     }
 }

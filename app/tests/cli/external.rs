@@ -39,7 +39,7 @@ fn go_broadcast(variant: &str, folder: &Folder) -> String {
 
 /// A run file that names an external program and has no recording.
 fn schedule_file(folder: &Folder) -> String {
-    let (file, header) = (folder.file("schedule.potholes"), sim::code::EXTERNAL_PROGRAM_HEADER);
+    let (file, header) = (folder.file("schedule.potholes"), sim::lab::code::EXTERNAL_PROGRAM_HEADER);
     let program = format!("touch {}", folder.file("started"));
     std::fs::write(&file, format!("potholes 1\nlab yours\n| {header}\n| // Program: {program}\nshown 0s\n"))
         .unwrap();

@@ -390,7 +390,7 @@ fn the_main_file_has_the_starters_name_as_in_grading() {
 #[test]
 fn every_stage_has_a_folder() {
     let (folder, list) = (Folder::new(), succeed(&["init"]));
-    for stage in lessons::project::STAGES {
+    for stage in lessons::library::project::STAGES {
         assert!(list.contains(stage.id));
         let work = folder.file(stage.id);
         succeed(&["init", &format!("https://example.org/#stage={}", stage.id), &work]);

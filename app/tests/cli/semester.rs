@@ -1,7 +1,7 @@
 //! One student's program, carried through the project's stages with `potholes init --from`.
 
 use super::*;
-use lessons::project::{STAGES, Stage};
+use lessons::library::project::{STAGES, Stage};
 use std::fs;
 use std::path::Path;
 

@@ -65,7 +65,8 @@ fn a_sweep_says_the_same_with_any_number_of_threads_and_machines() {
 #[test]
 fn a_sweep_that_holds_says_what_it_never_reached() {
     let replaced =
-        run::guarantees::describe_guarantee(catalog::lab("raft").unwrap(), "a leader is replaced").title;
+        run::verdict::guarantees::describe_guarantee(catalog::lab("raft").unwrap(), "a leader is replaced")
+            .title;
     let words = ["sweep", "raft", "--seeds", "0..3", "--for", "1s", "--set", "clients=0"];
     let said = say(&[&words[..], &["--json"]].concat());
     assert_eq!(said.code, EXIT_OK);

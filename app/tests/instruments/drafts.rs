@@ -5,7 +5,7 @@ use eframe::egui::{Key, Modifiers};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
 use lessons::Assignment;
-use lessons::assignment::variants::personalize;
+use lessons::assignment::format::variants::personalize;
 use potholes::App;
 use potholes::action::{AppPage, LessonAction, SidePanelTab, UiAction};
 use potholes::state::State;

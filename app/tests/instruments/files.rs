@@ -8,7 +8,7 @@ use potholes::App;
 use potholes::action::{RunEdit, SidePanelTab, UiAction};
 use potholes::state::State;
 use potholes::state::storage::saved_state::SavedState;
-use sim::code::files::{self, ProgramFile};
+use sim::lab::code::files::{self, ProgramFile};
 use sim::{RunPosition, Time};
 
 use super::{DESK, PHONE, harness, lab};

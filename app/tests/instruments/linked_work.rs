@@ -4,7 +4,7 @@ use eframe::egui::Theme;
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
 use lessons::Assignment;
-use lessons::assignment::variants::personalize;
+use lessons::assignment::format::variants::personalize;
 use potholes::App;
 use potholes::action::{LessonAction, RunEdit, SidePanelTab, UiAction};
 use potholes::state::State;
@@ -253,7 +253,7 @@ fn a_link_shows_its_own_answers_and_another_students_variant_stays_theirs() {
     let answered = |student: &str, answer: &str| {
         let mut state = opened(&personalize(QUIZ, student, &[]));
         let text = personalize(QUIZ, student, &[answer.to_owned()]);
-        let params = format!("&assignment={}", lessons::link_encoding::encode_text_for_url(&text));
+        let params = format!("&assignment={}", lessons::format::link_encoding::encode_text_for_url(&text));
         state.apply_action(UiAction::Assign(Some(params)));
         state
     };

@@ -4,7 +4,7 @@ use eframe::egui::{Key, Modifiers, Role, Theme};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
 use lessons::Assignment;
-use lessons::project::STAGES;
+use lessons::library::project::STAGES;
 use potholes::App;
 use potholes::action::{SidePanelTab, UiAction};
 use potholes::state::State;

@@ -2,7 +2,7 @@
 
 use eframe::egui::{Role, Theme};
 use egui_kittest::kittest::Queryable;
-use lessons::assignment::practice::built_in_text;
+use lessons::assignment::format::practice::built_in_text;
 use potholes::action::UiAction;
 use potholes::state::State;
 use potholes::state::storage::saved_state::SavedState;

@@ -137,7 +137,7 @@ fn an_assignment_is_created_shared_solved_and_submitted() {
 #[test]
 fn a_graded_quorum_exercise_does_not_show_whether_the_answer_overlaps() {
     let text = "---\ntitle: T\nlab: raft\npoints: 1\nexercise: 1 majority\n---\n";
-    let text = lessons::assignment::variants::personalize(text, "ada", &["q=14 f=0".to_owned()]);
+    let text = lessons::assignment::format::variants::personalize(text, "ada", &["q=14 f=0".to_owned()]);
     let mut state = linked("");
     state.open_file("t.md", text.as_bytes());
     let mut window = harness(DESK, state);
@@ -150,9 +150,11 @@ fn a_graded_quorum_exercise_does_not_show_whether_the_answer_overlaps() {
 fn a_student_opens_a_variant_answers_its_exercise_and_earns_full_marks() {
     let text = "---\ntitle: T\nvary: a = n1 n2 n3\nlab: raft nodes=3 load=off\nfor: 1s\npoints: 5\nexercise: 2 lamport\n\
         goal: down({a})\nsolution: 1ms crash {a}\n---\nCrash {a}.\n";
-    let own =
-        lessons::Assignment::parse("t.md", &lessons::assignment::variants::personalize(text, "ada", &[]))
-            .unwrap();
+    let own = lessons::Assignment::parse(
+        "t.md",
+        &lessons::assignment::format::variants::personalize(text, "ada", &[]),
+    )
+    .unwrap();
     let mut state = linked("");
     state.open_file("t.md", text.as_bytes());
     let mut window = harness(DESK, state);
@@ -190,9 +192,11 @@ fn a_student_opens_a_variant_answers_its_exercise_and_earns_full_marks() {
 #[test]
 fn the_ready_assignments_can_be_solved_in_the_window() {
     for (id, text) in testkit::every_nth_unless_deep(lessons::assignment::ready::ALL, 12) {
-        let own =
-            lessons::Assignment::parse(id, &lessons::assignment::variants::personalize(text, "ada", &[]))
-                .unwrap();
+        let own = lessons::Assignment::parse(
+            id,
+            &lessons::assignment::format::variants::personalize(text, "ada", &[]),
+        )
+        .unwrap();
         let solution = own.solution.clone().unwrap().run;
         let mut state = State::restore(SavedState::default());
         state.open_assignment(own);

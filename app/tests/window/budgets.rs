@@ -20,7 +20,7 @@ fn failing_program_link(lab: &'static dyn sim::Lab) -> String {
     run.parameters.assign("count_twice=on").unwrap();
     run.parameters.assign("load=off").unwrap();
     let commands = ["0s link c2 duplicate 100%", "1s add c2 5", "2s heal", "6s read c2"];
-    run.commands = commands.map(|text| run::text_format::parse_timed_command(text).unwrap()).into();
+    run.commands = commands.map(|text| run::format::text_format::parse_timed_command(text).unwrap()).into();
     let end = RunPosition::end_of(Time::millis(6_500));
     let link = run.to_link(end, None);
     assert!(State::from_link(&link, u64::MAX).unwrap().playback.harm().is_some());

@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use egui_kittest::kittest::NodeT;
 use lessons::Lesson;
-use run::order_check::Status;
+use run::search::order_check::Status;
 use sim::ProgramSource;
 
 use super::*;

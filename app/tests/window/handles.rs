@@ -273,7 +273,7 @@ fn a_long_run_is_replayed_over_several_frames() {
 fn the_lesson_s_read_is_fresh_exactly_if_the_quorums_overlap() {
     let index = lessons::find("quorum-overlap").unwrap().step_index("tune").unwrap();
     let (_, mut playback) = ActiveLesson::open_built_in_at_step("quorum-overlap", index, false).unwrap();
-    let spec = run::scene::PanelSpec { id: "quorums".to_owned(), ..Default::default() };
+    let spec = run::pictures::scene::PanelSpec { id: "quorums".to_owned(), ..Default::default() };
     for (r, w) in (1..=5).flat_map(|r| (1..=5).map(move |w| (r, w))) {
         for (id, size) in [("r", r), ("w", w)] {
             let panel = playback.panel(&spec).unwrap();
@@ -314,7 +314,7 @@ fn only_strict_quorums_are_said_to_overlap() {
         let mut playback = Playback::new(run);
         playback.advance_to(Time::millis(500));
 
-        let spec = run::scene::PanelSpec { id: "quorums".to_owned(), ..Default::default() };
+        let spec = run::pictures::scene::PanelSpec { id: "quorums".to_owned(), ..Default::default() };
         let note = playback.panel(&spec).unwrap().notes.remove(0).text;
         assert!(note.contains(expected), "{mode}: {note}");
     }

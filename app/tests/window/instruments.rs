@@ -1,9 +1,9 @@
 //! UI tests of the analysis tools: causes, a node's point of view, exports, replays and branches.
 
 use eframe::egui::Theme;
-use run::export::{ExportFormat, ExportSelection, ExportSource};
-use sim::timeline_data::RoleCategory;
-use sim::timeline_data::TimelineActorState;
+use run::format::export::{ExportFormat, ExportSelection, ExportSource};
+use sim::trace::timeline_data::RoleCategory;
+use sim::trace::timeline_data::TimelineActorState;
 
 use super::*;
 use crate::instruments::snapshot;
@@ -12,8 +12,10 @@ use crate::instruments::snapshot;
 fn broken(millis: u64, commands: &[&str]) -> State {
     let mut run = Run::new(catalog::lab("raft").expect("the catalogue has it"));
     run.seed = 7;
-    run.commands =
-        commands.iter().map(|text| run::text_format::parse_timed_command(text).expect("a command")).collect();
+    run.commands = commands
+        .iter()
+        .map(|text| run::format::text_format::parse_timed_command(text).expect("a command"))
+        .collect();
     let mut saved = SavedState::default();
     saved.layout.reveal_all_panels();
     let mut state = State::new(Playback::new(run), saved);
@@ -164,7 +166,7 @@ fn lost_write() -> State {
         run.parameters.assign(set).expect("a parameter");
     }
     run.commands = ["1s cut @leader", "2s heal"]
-        .map(|text| run::text_format::parse_timed_command(text).expect("a command"))
+        .map(|text| run::format::text_format::parse_timed_command(text).expect("a command"))
         .to_vec();
     run.end = Time::millis(6_000);
     let mut saved = SavedState::default();
@@ -178,7 +180,7 @@ fn lost_write() -> State {
 #[test]
 fn the_point_of_no_return_is_computed_in_the_background() {
     let state = lost_write();
-    let (_, broken, _) = run::failure_forecast::first_violation(&state.playback).expect("it breaks");
+    let (_, broken, _) = run::explain::failure_forecast::first_violation(&state.playback).expect("it breaks");
     let mut window = harness(vec2(1280.0, 1200.0), state);
     window.run();
     window.state_mut().state_mut().apply_action(UiAction::ShowTab(SidePanelTab::Verdict));

@@ -2,7 +2,7 @@
 
 use egui_kittest::kittest::NodeT;
 use lessons::Assignment;
-use lessons::assignment::practice::built_in_problems;
+use lessons::assignment::format::practice::built_in_problems;
 use run::moves::Move;
 
 use super::*;

@@ -1,7 +1,7 @@
 //! “Be the node” exercises in the window.
 
 use lessons::Lesson;
-use sim::cases::Case;
+use sim::lab::cases::Case;
 
 use super::*;
 

@@ -1,7 +1,7 @@
 //! A saved picture shows what the stage shows, without its controls.
 
 use eframe::egui::Theme;
-use run::export::ExportFormat;
+use run::format::export::ExportFormat;
 
 use super::links::{act, settle, story, visit};
 use super::*;

@@ -2,7 +2,7 @@
 
 use eframe::egui::Shape;
 use potholes::action::ExportRequest;
-use run::export::ExportFormat;
+use run::format::export::ExportFormat;
 
 use super::*;
 use crate::support::Folder;

@@ -12,10 +12,10 @@ mod mutation;
 use challenge::Challenge;
 use rayon::iter::{ParallelBridge, ParallelIterator};
 use run::Run;
-use run::failure_search::{
+use run::search::failure_search::{
     FailureSearch, SearchBudget, SearchGoal, Variation, is_excused_by_load, run_until_violation,
 };
-use sim::random::{KeyedRng, RandomPurpose};
+use sim::environment::random::{KeyedRng, RandomPurpose};
 use sim::{ProgramSource, RunPosition};
 use std::error::Error;
 use std::path::Path;

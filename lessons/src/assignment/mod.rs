@@ -4,52 +4,20 @@
 //! ignores any task or goal in the submitted link. The app applies the same rules, so students know the result before submitting.
 
 pub mod audit;
-mod board;
-pub mod deadline;
-pub mod design_test;
-mod earlier_answers;
-pub mod failed_test;
-pub mod feedback;
-mod file;
-mod goal;
-mod grade;
-mod grading;
-mod header;
-mod hidden_tests;
-pub mod incident;
-pub mod includes;
+pub mod format;
 pub mod judge;
-pub mod key;
-pub mod lab_errors;
-pub mod leaks;
-pub mod link;
-pub mod named_tests;
+pub mod marking;
 pub mod observations;
-pub mod practice;
-mod programs;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod ready;
-mod replay;
-mod rules;
-pub mod scenarios;
-pub mod scheme;
-pub mod score;
-mod script;
-pub mod similarity;
-mod supplied;
-pub mod task;
-pub mod test_result;
-pub mod unmet;
-pub mod variants;
-pub mod verdict;
 
-pub use crate::header::ASSIGNMENT_REQUIREMENT_KEYS;
-pub use grade::Grade;
-pub use grading::Grader;
-pub use rules::fault_count;
+pub use crate::format::header::ASSIGNMENT_REQUIREMENT_KEYS;
+pub use judge::rules::fault_count;
+pub use marking::grade::Grade;
+pub use marking::grading::Grader;
 
 use crate::condition::Condition;
-use crate::prose::Paragraph;
+use crate::format::prose::Paragraph;
 use crate::{closest_match, unknown_word_message};
 use run::Run;
 use sim::RunPosition;
@@ -101,7 +69,7 @@ pub struct Assignment {
     /// The header lines that define the hidden tests. Those tests are graded, but are left out of [`Self::text`].
     pub hidden_tests: String,
     /// The teacher's key, if the file has it. [`Self::text`] has only its ID.
-    pub key: Option<key::Key>,
+    pub key: Option<marking::key::Key>,
 }
 
 /// The teacher's solution to an assignment.
@@ -151,12 +119,12 @@ impl Assignment {
         goal: &str,
         max_faults: Option<u32>,
     ) -> String {
-        file::generate_assignment_text(run, task, goal, max_faults)
+        format::file::generate_assignment_text(run, task, goal, max_faults)
     }
 
     /// Describes the requirements and rules, one sentence each.
     pub fn describe_requirements(&self) -> Vec<String> {
-        let mut asks = goal::Goal::of(self).map(|goal| goal.describe()).unwrap_or_default();
+        let mut asks = judge::goal::Goal::of(self).map(|goal| goal.describe()).unwrap_or_default();
         if self.survives > 0 {
             asks.push(format!(
                 "Your program passes {}, which inject faults and check every guarantee",
@@ -167,7 +135,7 @@ impl Assignment {
             asks.push("Your program passes every test".to_owned());
         }
         let takes_moves =
-            self.given.as_ref().is_some_and(|given| sim::moves::ends_in_mode(&given.run.commands));
+            self.given.as_ref().is_some_and(|given| sim::command::moves::ends_in_mode(&given.run.commands));
         match (self.faults, self.allowed_faults_text()) {
             // The board then offers none.
             (Some(0), _) if takes_moves => {}
@@ -202,8 +170,11 @@ impl Assignment {
 
     /// The display title of the guarantee with this ID.
     fn guarantee_title(&self, id: &str) -> String {
-        let name = self.given.as_ref().map(|given| run::guarantees::describe_guarantee(given.run.lab(), id));
-        name.unwrap_or_else(|| run::guarantees::describe_standard_guarantee(id)).title.into_owned()
+        let name = self
+            .given
+            .as_ref()
+            .map(|given| run::verdict::guarantees::describe_guarantee(given.run.lab(), id));
+        name.unwrap_or_else(|| run::verdict::guarantees::describe_standard_guarantee(id)).title.into_owned()
     }
 
     /// The permitted types of fault, as a list.

@@ -6,9 +6,9 @@
 use super::Assignment;
 use crate::condition::{Condition, ConditionEventWindow};
 use run::Playback;
-use run::plot::{self, PlotDataCache};
+use run::pictures::plot::{self, PlotDataCache};
 use sim::names::NameKind;
-use sim::timeline_data::{MessageOutcome, OperationOutcome, OperationRecord};
+use sim::trace::timeline_data::{MessageOutcome, OperationOutcome, OperationRecord};
 use sim::view::{ActorStatus, ActorView};
 use sim::{ActorId, Command, EventId, RunPosition, Span, Time, TimedCommand};
 

@@ -2,12 +2,12 @@
 
 use run::Playback;
 use sim::command::ActorSelector;
-use sim::moves::ModeCommand;
+use sim::command::moves::ModeCommand;
 use sim::{ActorId, Command};
 
 use super::LessonProblem;
 use crate::condition::vocabulary::{KnownLabNames, LabNameCategory};
-use crate::file::StepAction;
+use crate::format::file::StepAction;
 use crate::session::LessonSession;
 
 /// Returns the problems of the current step's actions, which must be done. `was_taking_moves` says whether the previous step ended in move mode.

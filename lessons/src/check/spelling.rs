@@ -6,10 +6,10 @@ use sim::Span;
 
 use super::LessonProblem;
 use crate::condition::Condition;
-use crate::file::{Lesson, LessonStep};
-use crate::markdown::{fenced_blocks, without_comments};
+use crate::format::file::{Lesson, LessonStep};
+use crate::format::markdown::{fenced_blocks, without_comments};
+use crate::format::suggestions::closest_match;
 use crate::scene::{FigureLine, resembles_figure};
-use crate::suggestions::closest_match;
 use crate::task::{Miss, resembles_controls};
 
 /// Returns the lines of a lesson's source `text` that are not read as what they were meant to be.

@@ -1,15 +1,15 @@
 //! Checks a step's `controls:` and `missed:` lines, by performing its solution with only what the learner has on screen.
 
 use run::Playback;
-use run::scene::FigureContent;
+use run::pictures::scene::FigureContent;
 use sim::{Command, Span};
 
 use super::LessonProblem;
-use crate::command::StepCommand;
 use crate::condition::validation::ConditionValidator;
-use crate::file::{LessonStep, StepAction};
-use crate::orders::OrderAction;
+use crate::format::command::StepCommand;
+use crate::format::file::{LessonStep, StepAction};
 use crate::session::{LessonSession, StepPhase};
+use crate::task::orders::OrderAction;
 use crate::task::{Availability, Control, ControlLine, Miss, Offer};
 
 /// How long a learner can be expected to wait for a condition, in simulated time.

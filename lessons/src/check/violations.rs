@@ -1,15 +1,15 @@
 //! Finds what goes wrong in a lesson's run without the lesson saying so: an error in the nodes' program, or a violation.
 
 use run::Playback;
-use run::guarantee_status::GuaranteeOfferStatus;
-use run::guarantees::describe_guarantee;
 use run::story::Harm;
+use run::verdict::guarantee_status::GuaranteeOfferStatus;
+use run::verdict::guarantees::describe_guarantee;
 use sim::names::NameKind;
 use sim::{EventId, ParameterValue, Time};
 
 use super::{LessonProblem, step_expressions};
-use crate::file::LessonStep;
-use crate::prose::Paragraph;
+use crate::format::file::LessonStep;
+use crate::format::prose::Paragraph;
 use crate::scene::Passage;
 use crate::session::LessonSession;
 

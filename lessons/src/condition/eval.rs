@@ -2,13 +2,13 @@
 
 use super::{Comparison, ConditionValue, Expression, sizes, spelling};
 use run::Playback;
-use run::scene::{PanelSpec, Target};
-use sim::groups::GroupPart;
+use run::pictures::scene::{PanelSpec, Target};
+use sim::environment::groups::GroupPart;
 use sim::names::{DisplayNames, NameKind};
-use sim::timeline_data::{
+use sim::trace::FactRecord;
+use sim::trace::timeline_data::{
     ExecutedCommand, MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, RoleCategory,
 };
-use sim::trace::FactRecord;
 use sim::view::{ActorStatus, ActorView, LogCellState};
 use sim::{ActorId, EventId, Span, Time};
 
@@ -283,7 +283,7 @@ impl FunctionCall<'_> {
             "entry" => self.actor_state_cell_value(),
             "shown" => run::on_demand::call(|| self.shown_item_value()),
             "orders" => run::on_demand::call(|| {
-                crate::orders::evaluate(&self.argument_text(0), &self.argument_text(1), self.playback)
+                crate::task::orders::evaluate(&self.argument_text(0), &self.argument_text(1), self.playback)
             }),
             "in_log" => ConditionValue::Bool(self.has_actor_logged_text(|_| true)),
             "committed" => {

@@ -6,7 +6,7 @@ use super::{Comparison, Expression, requests, sizes};
 use run::Playback;
 use sim::kit::{join_as_prose_list, join_with, pluralize};
 use sim::names::NameKind;
-use sim::timeline_data::RoleCategory;
+use sim::trace::timeline_data::RoleCategory;
 use sim::view::{ActorStatus, ActorView};
 use sim::{ActorId, EventId, OperationId, Time};
 
@@ -30,7 +30,7 @@ impl Explanation {
 
     /// Describes the violation of the guarantee or invariant `id`, or says that there is none.
     pub fn of_guarantee(id: &str, playback: &Playback) -> Self {
-        let title = run::guarantees::describe_guarantee(playback.lab(), id).title;
+        let title = run::verdict::guarantees::describe_guarantee(playback.lab(), id).title;
         let Some((at, event)) = playback.violation_time_and_event(id) else {
             return Self::new(format!("“{title}” is never violated"));
         };

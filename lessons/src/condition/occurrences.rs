@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use run::Playback;
 use sim::names::NameKind;
-use sim::timeline_data::{MessageArrow, OperationOutcome};
+use sim::trace::timeline_data::{MessageArrow, OperationOutcome};
 use sim::trace::{EventKind, HistoryStep};
 use sim::{EventId, MessageId, Time};
 

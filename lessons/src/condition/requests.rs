@@ -6,7 +6,7 @@ use super::explanation::{Explanation, Mismatch, name_actors};
 use super::value::ConditionValue;
 use run::Playback;
 use sim::kit::pluralize;
-use sim::timeline_data::{OperationOutcome, OperationRecord};
+use sim::trace::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{ActorId, ParameterValue, Span, Time};
 
 /// The requests that a call such as `successes(c1, get, 5s)` is about.

@@ -2,17 +2,17 @@
 //!
 //! An expression that is used as a condition must be able to be both true and false, which a bare word cannot. Nodes, clients,
 //! guarantees, settings and commands are looked up in the lab. Facts, messages and fields are known only from sample runs, so
-//! such a name is rejected only if it looks like a typo of a known one. [`crate::warnings`] reports the other unknown names.
+//! such a name is rejected only if it looks like a typo of a known one. [`crate::check::warnings`] reports the other unknown names.
 
 use super::{Condition, Expression, eval, spelling};
-use crate::suggestions::{closest_match, unknown_word_message, validate_id_or_alias};
+use crate::format::suggestions::{closest_match, unknown_word_message, validate_id_or_alias};
 use run::report::RunExecution;
 use run::{Playback, Run};
-use sim::chaos::ChaosLevel;
-use sim::groups::GroupPart;
+use sim::collections::ordered::SortedSet;
+use sim::command::chaos::ChaosLevel;
+use sim::environment::groups::GroupPart;
 use sim::lab::InvariantMode;
 use sim::names::NameKind as IdKind;
-use sim::ordered::SortedSet;
 use sim::{ActorId, Time};
 use std::cell::OnceCell;
 
@@ -228,7 +228,7 @@ impl<'a> ConditionValidator<'a> {
                 }
                 if name == "orders" {
                     run::on_demand::call(|| {
-                        crate::orders::validate(&arguments[0].to_string(), arguments.len())
+                        crate::task::orders::validate(&arguments[0].to_string(), arguments.len())
                     })?;
                 }
                 if name == "shown" {
@@ -249,7 +249,9 @@ impl<'a> ConditionValidator<'a> {
         let find_in = |run: Run| {
             let mut playback = run::Playback::new(run);
             playback.advance_to(sim::Time::ZERO);
-            playback.panel(&run::scene::PanelSpec { id: id.to_owned(), ..Default::default() }).map(drop)
+            playback
+                .panel(&run::pictures::scene::PanelSpec { id: id.to_owned(), ..Default::default() })
+                .map(drop)
         };
 
         // A pothole that hides a panel may be turned off by a later step.

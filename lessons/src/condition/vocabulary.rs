@@ -5,15 +5,16 @@
 //! a warning and not an error.
 
 use super::{Condition, Expression};
-use crate::suggestions::{closest_match, unknown_word_message};
+use crate::format::suggestions::{closest_match, unknown_word_message};
 use run::report::RunExecution;
-use run::{Playback, Run, randomize};
+use run::search::randomize;
+use run::{Playback, Run};
 use sim::Time;
-use sim::chaos::ChaosLevel;
+use sim::collections::ordered::SortedSet;
+use sim::command::chaos::ChaosLevel;
 use sim::names::NameKind;
-use sim::ordered::SortedSet;
-use sim::timeline_data::TimelineActorState;
 use sim::trace::Trace;
+use sim::trace::timeline_data::TimelineActorState;
 
 /// How many sample runs are searched for a name before it is reported as unknown, not counting one extra run for each of the
 /// lab's potholes (planted bugs).

@@ -16,7 +16,7 @@ use std::str::FromStr;
 
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
 use rand_xoshiro::{SplitMix64, Xoshiro256PlusPlus};
-use sim::random::{finalize_hash, mix_u64};
+use sim::environment::random::{finalize_hash, mix_u64};
 
 use crate::unknown_word_message;
 use election::Election;
@@ -91,7 +91,9 @@ impl FromStr for Spec {
             Kind::named(id).ok_or_else(|| unknown_word_message("exercise", id, &Kind::ALL.map(Kind::id)))?;
         let seed = match (words.next().map(|word| word.strip_prefix("seed=")), words.next()) {
             (None, _) => 1,
-            (Some(Some(seed)), None) => run::text_format::parse_seed(seed).map_err(|e| e.to_string())?,
+            (Some(Some(seed)), None) => {
+                run::format::text_format::parse_seed(seed).map_err(|e| e.to_string())?
+            }
             _ => return Err(format!("only a seed may follow the kind of exercise, as in “{id} seed=7”")),
         };
         Ok(Spec { kind, seed })

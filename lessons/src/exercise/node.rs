@@ -1,16 +1,16 @@
 //! “Be the node” exercises in lessons: the `exercise:` line that names one, and the runs that show a mistake's harm.
 //!
-//! The exercises belong to the labs (see [`sim::cases`]), so everything here reaches them through [`run::on_demand`].
+//! The exercises belong to the labs (see [`sim::lab::cases`]), so everything here reaches them through [`run::on_demand`].
 
 use std::fmt;
 use std::str::FromStr;
 
 use run::{Playback, PlaybackProgress, Run};
 use sim::RunPosition;
-use sim::cases::{Case, Harm, NodeExercise};
+use sim::lab::cases::{Case, Harm, NodeExercise};
 
 use super::Kind;
-use crate::suggestions::{suggestion, unknown_word_message};
+use crate::format::suggestions::{suggestion, unknown_word_message};
 
 /// The most correct answers that a step may ask for.
 const MAX_REQUIRED_ANSWERS: u32 = 10;
@@ -36,7 +36,8 @@ impl FromStr for NodeSpec {
         for word in words {
             match word.split_once('=') {
                 Some(("seed", seed)) => {
-                    spec.seed = run::text_format::parse_seed(seed).map_err(|error| error.to_string())?;
+                    spec.seed =
+                        run::format::text_format::parse_seed(seed).map_err(|error| error.to_string())?;
                 }
                 Some(("correct", count)) => {
                     let count = count.parse().ok().filter(|count| (1..=MAX_REQUIRED_ANSWERS).contains(count));

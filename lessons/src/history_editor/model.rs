@@ -4,7 +4,7 @@ use std::str::FromStr;
 
 use ::check::names::Guarantee;
 
-use crate::suggestions::unknown_word_message;
+use crate::format::suggestions::unknown_word_message;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Model {

@@ -14,7 +14,7 @@ use sim::kit::join_as_prose_list;
 use super::history::{Call, History, Operation};
 use super::model::Model;
 use super::verdicts::Verdicts;
-use crate::suggestions::unknown_word_message;
+use crate::format::suggestions::unknown_word_message;
 
 /// What the learner may change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -185,6 +185,6 @@ fn linearization_points(history: &History, order: &[usize]) -> Option<Vec<(usize
     let operations = order.iter().map(|index| &history.operations()[*index]);
     let intervals =
         Vec::from_iter(operations.map(|operation| (operation.start as f32, operation.end as f32)));
-    let times = run::history_figure::linearization_points(&intervals)?;
+    let times = run::pictures::history_figure::linearization_points(&intervals)?;
     Some(order.iter().copied().zip(times).collect())
 }

@@ -1,12 +1,12 @@
 //! Parses and checks the options of the board on which the learner makes moves.
 
-use run::scene::BoardSpec;
+use run::pictures::scene::BoardSpec;
 use run::{Playback, Run};
 use sim::names::NameKind;
 use sim::{ActorId, Command, Lab};
 
 use crate::condition::vocabulary::{KnownLabNames, LabNameCategory};
-use crate::suggestions::unknown_word_message;
+use crate::format::suggestions::unknown_word_message;
 
 const OPTIONS: [&str; 6] = ["fields", "offer", "timers", "only", "except", "facts"];
 
@@ -73,5 +73,5 @@ pub(crate) fn unknown_names(spec: &BoardSpec, playback: &Playback) -> Vec<String
 
 /// Whether the run has a `moves` command. A finished step may have left the mode again.
 pub(super) fn takes_moves(run: &Run) -> bool {
-    run.commands.iter().any(|timed| timed.command.keyword() == sim::moves::KEYWORD)
+    run.commands.iter().any(|timed| timed.command.keyword() == sim::command::moves::KEYWORD)
 }

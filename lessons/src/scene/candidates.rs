@@ -1,8 +1,8 @@
 //! The candidates of a question that is answered by pointing: the choices that are written as `- text (@ TARGET)`.
 
 use run::Playback;
-use run::diagram::{Anchor, MessageDiagram};
-use run::scene::{Candidates, FigureContent, Mark, Target};
+use run::pictures::diagram::{Anchor, MessageDiagram};
+use run::pictures::scene::{Candidates, FigureContent, Mark, Target};
 use sim::{ActorId, EventId, MessageId};
 
 use super::figure::FigureLine;

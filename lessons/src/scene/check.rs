@@ -1,10 +1,10 @@
 //! Checks that a finished step's figures exist, that they are not empty, and that they show what its marks point at.
 
 use run::Playback;
-use run::diagram::{DiagramSpec, MessageDiagram, SubjectUse};
-use run::scene::{Candidates, FigureContent, PanelSpec, Scene, Target};
+use run::pictures::diagram::{DiagramSpec, MessageDiagram, SubjectUse};
+use run::pictures::scene::{Candidates, FigureContent, PanelSpec, Scene, Target};
 use sim::ActorId;
-use sim::code::{Language, TokenKind};
+use sim::lab::code::{Language, TokenKind};
 use sim::names::NameKind;
 use sim::rules::RuleCard;
 
@@ -18,8 +18,8 @@ use crate::check::{LessonCheckReport, LessonProblem};
 use crate::condition::Condition;
 use crate::condition::validation::ConditionValidator;
 use crate::condition::vocabulary::{KnownLabNames, LabNameCategory};
-use crate::file::AnswerChoice;
-use crate::suggestions::{closest_match, suggestion, unknown_word_message};
+use crate::format::file::AnswerChoice;
+use crate::format::suggestions::{closest_match, suggestion, unknown_word_message};
 use crate::{LessonSession, LessonStep};
 
 pub(crate) struct SceneChecker<'a> {
@@ -152,7 +152,7 @@ impl<'a> SceneChecker<'a> {
                 }
             }
             FigureContent::Orders { .. } => {
-                if !run::every_order::is_available(playback.run()) {
+                if !run::search::every_order::is_available(playback.run()) {
                     reasons.push("“scene: orders” needs a lab that runs a Python program".to_owned());
                 }
             }

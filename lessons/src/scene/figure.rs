@@ -1,12 +1,12 @@
 //! Parses a `scene:` line.
 
-use run::diagram::{BarSpec, Colouring, DetailSpec, FieldBarSpec, Template};
-use run::scene::{BoardSpec, Figure, FigureContent, PanelSpec};
+use run::pictures::diagram::{BarSpec, Colouring, DetailSpec, FieldBarSpec, Template};
+use run::pictures::scene::{BoardSpec, Figure, FigureContent, PanelSpec};
 use sim::ActorId;
 
 use crate::LessonStep;
 use crate::condition::with_json_boolean;
-use crate::suggestions::{suggestion, unknown_word_message};
+use crate::format::suggestions::{suggestion, unknown_word_message};
 
 /// The first words of a `scene:` line that do not name one of the lab's panels.
 pub(super) const FIGURE_KINDS: [&str; 6] = ["messages", "cluster", "moves", "orders", "code", "workbench"];

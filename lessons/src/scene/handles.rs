@@ -1,11 +1,11 @@
 //! The handles that a scene offers with `drag=`, and the `drag` action that moves one.
 
 use run::Playback;
-use run::scene::{FigureContent, PanelSpec};
+use run::pictures::scene::{FigureContent, PanelSpec};
 use sim::Span;
 use sim::whiteboard::{Handle, HandleUnit};
 
-use crate::suggestions::unknown_word_message;
+use crate::format::suggestions::unknown_word_message;
 use crate::{LessonSession, LessonStep};
 
 impl LessonStep {

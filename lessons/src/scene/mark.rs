@@ -8,8 +8,8 @@ use sim::kit::join_with;
 use super::figure::parse_actors;
 use super::{Passage, WrittenMark};
 use crate::condition::{Condition, Expression};
-use crate::prose::{Paragraph, ProseSpan, find_closing_parenthesis, parse_markup};
-use crate::suggestions::unknown_word_message;
+use crate::format::prose::{Paragraph, ProseSpan, find_closing_parenthesis, parse_markup};
+use crate::format::suggestions::unknown_word_message;
 
 const TARGET_FUNCTIONS: &[&str] = &[
     "fact", "sent", "received", "lost", "asked", "answered", "failed", "gave_up", "did", "broken", "node",

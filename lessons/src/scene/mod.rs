@@ -1,4 +1,4 @@
-//! A step's `scene:` lines and the marks in its text, and how they become a [`run::scene::Scene`] of the learner's run.
+//! A step's `scene:` lines and the marks in its text, and how they become a [`run::pictures::scene::Scene`] of the learner's run.
 
 pub(crate) mod board;
 mod candidates;
@@ -19,7 +19,7 @@ use std::fmt;
 use std::ops::Range;
 use std::str::FromStr;
 
-use run::scene::Mark;
+use run::pictures::scene::Mark;
 
 /// One of a step's paragraphs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 use std::sync::{Mutex, PoisonError};
 
 use run::Playback;
-use run::scene::{Candidates, Figure, FigureContent, Mark, Scene, Target};
+use run::pictures::scene::{Candidates, Figure, FigureContent, Mark, Scene, Target};
 use sim::EventId;
 use sim::names::NameKind;
 

@@ -1,7 +1,7 @@
 //! Keeps one mark up to date with what it points at as the run plays.
 
 use run::Playback;
-use run::scene::{Figure, FigureContent, Mark, Target};
+use run::pictures::scene::{Figure, FigureContent, Mark, Target};
 use sim::EventId;
 use sim::kit::join_with;
 
@@ -10,7 +10,7 @@ use super::mark::{MarkSpec, Pick, TargetSpec};
 use super::{Passage, WrittenMark};
 use crate::LessonStep;
 use crate::condition::occurrences::{Occurrence, Search};
-use crate::prose::Paragraph;
+use crate::format::prose::Paragraph;
 
 /// The most events that one `all` target points at.
 const MAX_OCCURRENCES: usize = 100;
@@ -185,5 +185,5 @@ fn summarise(mut clauses: Vec<String>) -> String {
 /// Whether `figure` is one of the lab's panels, and has an item that `target` selects.
 pub(super) fn panel_shows(figure: &Figure, target: &Target, playback: &Playback) -> bool {
     let FigureContent::Panel(spec) = &figure.content else { return false };
-    playback.panel(spec).is_ok_and(|panel| run::scene::panel_shows(&panel, target))
+    playback.panel(spec).is_ok_and(|panel| run::pictures::scene::panel_shows(&panel, target))
 }

@@ -4,9 +4,9 @@ use run::{Playback, PlaybackProgress};
 use sim::{ProgramSource, RunPosition, Span, Time};
 
 use super::{LessonSession, SolutionReplayError};
-use crate::command::StepCommand;
 use crate::condition::{Condition, ConditionEventWindow, ConditionValue};
-use crate::file::StepAction;
+use crate::format::command::StepCommand;
+use crate::format::file::StepAction;
 
 /// The maximum simulated time to wait for a condition in a recorded solution or in a step's `play`.
 const MAX_CONDITION_WAIT: Span = Span::secs(60);
@@ -199,7 +199,7 @@ fn perform_command(
             finish_replay(playback);
         }
         StepCommand::Orders(action) => run::on_demand::call(|| action.start(playback))?,
-        StepCommand::Replay(name) => *playback = Playback::new(crate::recordings::open(name)?),
+        StepCommand::Replay(name) => *playback = Playback::new(crate::library::recordings::open(name)?),
         // Only the UI has the learner's saved programs, so it handles `continue`.
         StepCommand::Continue { .. } => {}
         StepCommand::Simulator(sim::Command::Set { parameter, value }) => {

@@ -7,8 +7,8 @@ use super::checkpoints::Checkpoint;
 use super::departure::is_same_run;
 use super::{AnswerFeedback, LearnerAnswer, LessonSession, StepPhase};
 use crate::condition::ConditionEventWindow;
-use crate::file::AnswerChoice;
-use crate::prose::RenderedProseSpan;
+use crate::format::file::AnswerChoice;
+use crate::format::prose::RenderedProseSpan;
 
 /// What the current step's text said about the run when the step was completed.
 #[derive(Clone, Debug)]

@@ -1,6 +1,6 @@
 //! Steps that test the learner's program in many generated runs.
 
-use run::failure_search::SearchBudget;
+use run::search::failure_search::SearchBudget;
 use run::{Playback, Run};
 use sim::RunPosition;
 
@@ -8,9 +8,9 @@ use super::actions::replay_with_program;
 use super::checkpoints::Checkpoint;
 use super::{LessonSession, SolutionReplayError};
 use crate::assignment::judge::Judge;
-use crate::assignment::task::Task;
-use crate::command::StepCommand;
-use crate::file::StepAction;
+use crate::assignment::judge::task::Task;
+use crate::format::command::StepCommand;
+use crate::format::file::StepAction;
 use crate::scene::SceneCache;
 
 impl LessonSession {

@@ -9,9 +9,9 @@ use super::actions::{make_room_to_wait, replay_with_program};
 use super::departure::is_same_run;
 use super::queue::SolutionQueue;
 use super::{LessonSession, SolutionReplayError, StepPhase};
-use crate::command::StepCommand;
 use crate::condition::ConditionEventWindow;
-use crate::file::StepAction;
+use crate::format::command::StepCommand;
+use crate::format::file::StepAction;
 use crate::scene::{SceneCache, StepPeriods};
 
 /// A position in a run, and the number of events up to it.
@@ -40,7 +40,7 @@ pub(super) struct Checkpoint {
     reached: RunPosition,
     /// The step's conditions see only the events from `periods.start` on.
     pub periods: StepPeriods,
-    order_check: Option<run::order_check::OrderCheck>,
+    order_check: Option<run::search::order_check::OrderCheck>,
     /// Whether the step's `first:` line failed on the way here.
     has_failed_setup: bool,
 }

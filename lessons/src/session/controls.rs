@@ -9,7 +9,7 @@ use sim::{Command, Span, Time};
 
 use super::{LessonSession, SolutionReplayError, StepPhase, StepPhaseChange, make_room_to_wait};
 use crate::condition::ConditionEventWindow;
-use crate::file::StepAction;
+use crate::format::file::StepAction;
 use crate::task::{Control, ControlLine, Miss, Task};
 
 /// How long the network must be quiet before the run pauses. It covers a node's work between two messages.

@@ -5,8 +5,8 @@ use sim::{Command, Parameters, RunPosition};
 
 use super::checkpoints::Moment;
 use super::{LessonSession, StepPhase};
-use crate::command::StepCommand;
-use crate::file::{LessonStep, StepAction};
+use crate::format::command::StepCommand;
+use crate::format::file::{LessonStep, StepAction};
 use crate::scene::SceneCache;
 use crate::task::ControlLine;
 

@@ -14,8 +14,11 @@ mod challenge;
 mod checkpoints;
 mod controls;
 mod departure;
+pub mod lecture;
+pub(crate) mod multi_lab;
 mod queue;
 mod solution;
+pub mod staged_challenges;
 mod text;
 
 pub(crate) use actions::{CONDITION_WAIT_EVENT_BUDGET, finish_replay, make_room_to_wait};
@@ -27,10 +30,10 @@ use run::{Playback, Run};
 use serde::{Deserialize, Serialize};
 use sim::{RunPosition, Time};
 
-use crate::file::{Lesson, LessonStep};
-use crate::handle::LessonHandle;
-use crate::header::LabRunSpec;
-use crate::prose::RenderedProseSpan;
+use crate::format::file::{Lesson, LessonStep};
+use crate::format::header::LabRunSpec;
+use crate::format::prose::RenderedProseSpan;
+use crate::library::handle::LessonHandle;
 use crate::scene::SceneCache;
 use answers::StepOutcome;
 use checkpoints::{Checkpoint, Moment};

@@ -6,7 +6,7 @@ use run::{Playback, Run};
 use sim::{RunPosition, Time};
 
 use super::{CONDITION_WAIT_EVENT_BUDGET, LessonSession, StepPhase, make_room_to_wait};
-use crate::file::StepAction;
+use crate::format::file::StepAction;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct SolutionQueue {

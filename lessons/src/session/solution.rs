@@ -6,7 +6,7 @@ use run::Playback;
 
 use super::answers::StepOutcome;
 use super::{LearnerAnswer, LessonSession, SolutionReplayError, StepPhase};
-use crate::file::StepAction;
+use crate::format::file::StepAction;
 
 impl LessonSession {
     /// Performs the current step's recorded solution immediately.

@@ -6,11 +6,11 @@ use sim::Span;
 
 use super::{LessonSession, StepPhase};
 use crate::condition::ConditionEventWindow;
-use crate::file::{HintKind, LessonStep};
-use crate::prose::{Paragraph, RenderedProseSpan};
+use crate::format::file::{HintKind, LessonStep};
+use crate::format::prose::{Paragraph, RenderedProseSpan};
 
 impl LessonSession {
-    /// Whether a UI element, one of [`crate::file::REVEALABLE_UI_ELEMENTS`], is visible in the current step. An element that a
+    /// Whether a UI element, one of [`crate::format::file::REVEALABLE_UI_ELEMENTS`], is visible in the current step. An element that a
     /// `show:` line lists is hidden before that step and visible from then on. An element that no step lists is visible until a
     /// step turns on beginner mode with `show: plain`. The modes `plain` and `lists` are off until a step lists them.
     pub fn is_ui_element_visible(&self, element: &str) -> bool {

@@ -2,9 +2,9 @@
 
 use sim::{ActorId, Command};
 
-use crate::command::StepCommand;
 use crate::condition::Condition;
-use crate::file::{LessonStep, StepAction, parse_setup_actions};
+use crate::format::command::StepCommand;
+use crate::format::file::{LessonStep, StepAction, parse_setup_actions};
 
 pub(crate) const TASK_KEYS: [&str; 3] = ["goal", "controls", "missed"];
 

@@ -2,6 +2,7 @@
 
 mod line;
 mod offer;
+pub(crate) mod orders;
 
 pub(crate) use line::{ControlLine, Miss, TASK_KEYS, check_task_line, resembles_controls};
 pub use offer::{Availability, Control, Offer};

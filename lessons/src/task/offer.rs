@@ -5,8 +5,8 @@ use sim::command::{ActorSelector, Command, LinkSelector, MessageSelector};
 use sim::view::{ActiveFault, ActorStatus, ActorView, ClusterView};
 
 use super::line::{ControlLine, Variant};
-use crate::command::StepCommand;
-use crate::file::StepAction;
+use crate::format::command::StepCommand;
+use crate::format::file::StepAction;
 
 /// A button, or a label with a row of them.
 #[derive(Clone, Debug, PartialEq)]
@@ -192,10 +192,9 @@ fn is_in_flight(which: &MessageSelector, view: &ClusterView) -> bool {
         !flight.waiting
             && is_end(&which.from, flight.from)
             && is_end(&which.to, flight.to)
-            && which
-                .kind
-                .as_deref()
-                .is_none_or(|name| run::request_types::recorded_kinds(name).any(|kind| kind == flight.kind))
+            && which.kind.as_deref().is_none_or(|name| {
+                run::format::request_types::recorded_kinds(name).any(|kind| kind == flight.kind)
+            })
     });
     matches.count() as u64 >= u64::from(which.number)
 }

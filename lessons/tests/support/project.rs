@@ -2,10 +2,10 @@
 
 use crate::repairs::apply;
 use lessons::Assignment;
-use lessons::assignment::includes;
-use lessons::project::{self, STAGES, Stage};
+use lessons::assignment::format::includes;
+use lessons::library::project::{self, STAGES, Stage};
 use sim::ProgramSource;
-use sim::code::files::{self, ProgramFile};
+use sim::lab::code::files::{self, ProgramFile};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;

@@ -1,7 +1,7 @@
 //! The lists of wrong and correct repairs of the find-the-bug problems.
 
 use lessons::Assignment;
-use lessons::assignment::practice::built_in_text;
+use lessons::assignment::format::practice::built_in_text;
 
 pub const WRONG: &str = include_str!("../wrong_repairs.txt");
 

@@ -11,12 +11,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use run::Run;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::command::{self, Command};
+use sim::lab::parameter::ParameterKind as SettingKind;
 use sim::names::{DisplayNames, NameKind};
-use sim::parameter::ParameterKind as SettingKind;
-use sim::timeline_data::Value;
 use sim::trace::TraceRecorder;
+use sim::trace::timeline_data::Value;
 use sim::view::{ActorView, StatePanel, StatePanelBody};
 use sim::{ClusterView, Lab, RunPosition, Span, Time, Trace};
 

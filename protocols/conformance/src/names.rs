@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use sim::Lab;
 use sim::command::{KERNEL_COMMAND_IDS, command_id_for_alias};
 use sim::lab::InvariantMode;
+use sim::lab::parameter::ParameterKind as SettingKind;
 use sim::names::{DisplayNames, Name, NameKind};
-use sim::parameter::ParameterKind as SettingKind;
 
 /// The maximum length of a violation's display name, in characters, so that it fits in the window's header.
 const MAX_VIOLATION_NAME_CHARS: usize = 36;
@@ -41,7 +41,7 @@ pub(crate) fn find_display_name_problems(
                 | NameKind::LabCommand
         );
         let is_standard = kind == NameKind::Guarantee
-            && !run::guarantees::describe_standard_guarantee(id).definition.is_empty();
+            && !run::verdict::guarantees::describe_standard_guarantee(id).definition.is_empty();
         if (is_fixed_list || kind == NameKind::Guarantee)
             && !is_standard
             && !declared.contains(&(kind, id.to_owned()))
@@ -98,7 +98,9 @@ fn find_alias_problem(
     };
     let is_reserved = match kind {
         NameKind::LabCommand => KERNEL_COMMAND_IDS.contains(&command_id_for_alias(alias)),
-        NameKind::Guarantee => !run::guarantees::describe_standard_guarantee(alias).definition.is_empty(),
+        NameKind::Guarantee => {
+            !run::verdict::guarantees::describe_standard_guarantee(alias).definition.is_empty()
+        }
         _ => false,
     };
     let is_one_word = alias.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte));

@@ -1,10 +1,10 @@
 //! Checks that a scene can ask for each of a lab's panels, and that their arrows agree with the trace.
 
-use run::randomize::randomized_run;
-use run::scene::PanelSpec;
+use run::pictures::scene::PanelSpec;
+use run::search::randomize::randomized_run;
 use run::{Playback, Run};
 use sim::lab::Lab;
-use sim::timeline_data::MessageOutcome;
+use sim::trace::timeline_data::MessageOutcome;
 use sim::whiteboard::{Diagram, ItemStyle, LaneArrow, Panel, Swimlanes};
 use sim::{RunPosition, Time};
 

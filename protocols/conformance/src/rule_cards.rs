@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use run::randomize::randomized_run;
-use sim::chaos::ChaosLevel;
+use run::search::randomize::randomized_run;
+use sim::command::chaos::ChaosLevel;
 use sim::lab::{Lab, RunSetup};
 use sim::rules::{Rule, RuleCard};
 use sim::trace::TraceRecorder;

@@ -1,8 +1,9 @@
 //! Helpers for tests that set up a run from a few strings, simulate it to the end and inspect the violations.
 
-use run::live_checker::LiveChecker;
-use run::{LiveVerdict, Run, sweep};
-use sim::chaos::ChaosLevel;
+use run::search::sweep;
+use run::verdict::live_checker::LiveChecker;
+use run::{LiveVerdict, Run};
+use sim::command::chaos::ChaosLevel;
 use sim::lab::{InvariantMode, RunSetup, StopReason};
 use sim::trace::TraceRecorder;
 use sim::{EventId, Lab, Parameters, RunPosition, Running, Time, TimedCommand, Trace};

@@ -89,7 +89,7 @@ impl ScriptRunner {
         let setup = RunSetup {
             parameters,
             seed: 1,
-            chaos: sim::chaos::ChaosLevel::None,
+            chaos: sim::command::chaos::ChaosLevel::None,
             end: Time::millis(600_000),
             commands: [].into(),
         };

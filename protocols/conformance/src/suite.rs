@@ -1,11 +1,11 @@
 //! The core checks of a lab: sweeps under random faults, planted bugs, the monitor, determinism and extreme settings.
 
 use run::Run;
-use run::randomize::randomized_run;
-use run::sweep::{self, SeedResult, SweepSummary};
-use sim::chaos::ChaosLevel;
+use run::search::randomize::randomized_run;
+use run::search::sweep::{self, SeedResult, SweepSummary};
+use sim::command::chaos::ChaosLevel;
+use sim::lab::parameter::{ParameterKind, ParameterValue};
 use sim::lab::{Lab, Pothole, RunSetup};
-use sim::parameter::{ParameterKind, ParameterValue};
 use sim::trace::TraceRecorder;
 use sim::{Parameter, RunPosition, Span, Time, Trace};
 

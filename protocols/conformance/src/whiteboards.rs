@@ -1,9 +1,9 @@
 //! Checks a lab's picture and its cast.
 
-use run::randomize::randomized_run;
+use run::search::randomize::randomized_run;
 use run::{Playback, Run};
 use sim::lab::Lab;
-use sim::roster::ActorKind;
+use sim::lab::roster::ActorKind;
 use sim::whiteboard::{ClickAction, Diagram, ItemStyle, Whiteboard};
 use sim::{RunPosition, Span, Time};
 

@@ -3,8 +3,8 @@
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use run::Run;
-use run::every_order::headless::starting_playback;
-use run::every_order::{Answer, Check, Counts, Options, default_scope};
+use run::search::every_order::headless::starting_playback;
+use run::search::every_order::{Answer, Check, Counts, Options, default_scope};
 
 fn main() {
     let counts = check_abd();

@@ -3,7 +3,7 @@
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use run::Run;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::trace::TraceRecorder;
 use sim::{RunPosition, Time, Trace};
 

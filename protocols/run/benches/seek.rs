@@ -7,7 +7,7 @@ mod support;
 use divan::counter::ItemsCount;
 use divan::{Bencher, black_box};
 use run::{Playback, Run};
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::{RunPosition, Time, TraceRecorder};
 
 fn main() {
@@ -105,7 +105,7 @@ fn sweep_one_seed_of_raft(bencher: Bencher<'_, '_>) {
     let mut seed = 0;
     bencher.bench_local(|| {
         seed += 1;
-        run::sweep::execute_with_seed(&run, seed % 16).events
+        run::search::sweep::execute_with_seed(&run, seed % 16).events
     });
 }
 
@@ -114,7 +114,9 @@ fn sweep_one_seed_of_raft(bencher: Bencher<'_, '_>) {
 fn causal_past_among_a_million_events(bencher: Bencher<'_, '_>, lab: &str) {
     let playback = million(lab);
     let last = playback.trace().events.len() as u64 - 1;
-    bencher.bench_local(|| run::causal_cone::compute_causal_past(playback.trace(), sim::EventId(last)).len());
+    bencher.bench_local(|| {
+        run::explain::causal_cone::compute_causal_past(playback.trace(), sim::EventId(last)).len()
+    });
 }
 
 /// The causal past and future of the middle event of a million.
@@ -123,7 +125,9 @@ fn cone_in_the_middle_of_a_million_events(bencher: Bencher<'_, '_>, lab: &str) {
     let playback = million(lab);
     let middle = playback.trace().events.len() as u64 / 2;
     bencher.bench_local(|| {
-        run::causal_cone::CausalCone::of_event(playback.trace(), sim::EventId(middle)).causal_future().len()
+        run::explain::causal_cone::CausalCone::of_event(playback.trace(), sim::EventId(middle))
+            .causal_future()
+            .len()
     });
 }
 

@@ -3,8 +3,8 @@
 use sim::lab::Lab;
 use sim::names::{Name, NameKind};
 use sim::time::Time;
-use sim::timeline_data::OperationOutcome;
 use sim::trace::Trace;
+use sim::trace::timeline_data::OperationOutcome;
 
 /// The IDs of the measures for which higher values are better in every lab. A lab marks its own such measures with
 /// [`Name::higher_is_better`].

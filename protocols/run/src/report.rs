@@ -1,23 +1,23 @@
 //! Executes a whole run, checks its history, and builds the report of its results.
 
-use crate::blame;
-use crate::guarantee_status::{
-    self, GuaranteeOfferStatus, GuaranteeStatus, InvariantGuaranteeStatus, ViolationCause,
-};
-use crate::ineffective_commands::{self, IncompleteCommand, IneffectiveCommand};
-use crate::live_checker::{CounterexampleOperation, LiveChecker, LiveVerdict};
+use crate::explain::responses;
 use crate::measures;
-use crate::responses;
 use crate::run::Run;
 use crate::story::{Harm, Violated};
+use crate::verdict::blame;
+use crate::verdict::guarantee_status::{
+    self, GuaranteeOfferStatus, GuaranteeStatus, InvariantGuaranteeStatus, ViolationCause,
+};
+use crate::verdict::ineffective_commands::{self, IncompleteCommand, IneffectiveCommand};
+use crate::verdict::live_checker::{CounterexampleOperation, LiveChecker, LiveVerdict};
 use serde::{Serialize, Serializer};
+use sim::collections::ordered::SortedMap;
 use sim::command::TimedCommand;
 use sim::ids::EventId;
 use sim::lab::{InvariantMode, InvariantStatus, Running, StopReason};
 use sim::names::NameKind;
-use sim::ordered::SortedMap;
 use sim::time::{RunPosition, Time};
-use sim::timeline_data::{OperationOutcome, RoleCategory};
+use sim::trace::timeline_data::{OperationOutcome, RoleCategory};
 use sim::trace::{Trace, TraceRecorder};
 use sim::view::ActorView;
 use std::borrow::Cow;
@@ -131,7 +131,7 @@ impl RunExecution {
     }
 
     /// What the run has exercised so far.
-    pub fn coverage(&self) -> &sim::coverage::Coverage {
+    pub fn coverage(&self) -> &sim::trace::coverage::Coverage {
         self.simulation.coverage()
     }
 
@@ -259,7 +259,7 @@ impl RunExecution {
     }
 
     /// The evidence of a violation in the history, if the checkers have found any.
-    pub fn counterexample(&self) -> Option<crate::live_checker::Counterexample> {
+    pub fn counterexample(&self) -> Option<crate::verdict::live_checker::Counterexample> {
         self.checker.first_checked_guarantee_counterexample(&self.trace)
     }
 
@@ -350,12 +350,14 @@ impl RunExecution {
         let mut titles =
             ReportTitlesById::for_lab(self.run.lab(), report.claims.iter().map(|claim| claim.guarantee));
         for invariant in &report.invariants {
-            if let Some(name) = invariant.sentence.as_deref().and_then(crate::guarantees::reported_name) {
+            if let Some(name) =
+                invariant.sentence.as_deref().and_then(crate::verdict::guarantees::reported_name)
+            {
                 titles.titles_by_property_id.insert(invariant.name, name.to_owned().into());
             }
         }
 
-        let mut notes = crate::warnings::warnings_for_finished_run(&self.run, &self.trace);
+        let mut notes = crate::verdict::warnings::warnings_for_finished_run(&self.run, &self.trace);
         notes.extend(self.picture_errors());
         JsonReportDocument {
             report,
@@ -450,7 +452,7 @@ impl RunExecution {
     }
 
     fn counterexample_operation(&self, id: sim::OperationId) -> Option<CounterexampleOperation> {
-        let operation = crate::history::find_operation(&self.trace, id)?;
+        let operation = crate::format::history::find_operation(&self.trace, id)?;
         Some(CounterexampleOperation {
             operation: id,
             client: operation.client.to_string(),
@@ -531,7 +533,7 @@ pub struct JsonReportDocument {
     pub report: RunReport,
     /// The display titles for the IDs of the lab, guarantees, invariants and measures in `report`.
     pub titles: ReportTitlesById,
-    /// Warnings about contradictory settings and commands; see [`crate::warnings`].
+    /// Warnings about contradictory settings and commands; see [`crate::verdict::warnings`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
     /// The commands that were accepted, but failed later or were unfinished at the end.
@@ -559,7 +561,7 @@ impl ReportTitlesById {
         Self {
             lab_title: lab.about().title,
             titles_by_property_id: guarantees
-                .map(|id| (id, crate::guarantees::describe_guarantee(lab, id).title))
+                .map(|id| (id, crate::verdict::guarantees::describe_guarantee(lab, id).title))
                 .collect(),
             measures: measures.map(|id| (id, lab.names().title(NameKind::Measure, id))).collect(),
         }

@@ -1,10 +1,10 @@
 //! [`Run`]: the complete input of a simulation. Everything on screen is a pure function of a `Run` and a moment in it.
 
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::command::{ActorSelector, Command, CommandError, TimedCommand};
 use sim::ids::ActorId;
+use sim::lab::parameter::Parameters;
 use sim::lab::{Lab, RunSetup};
-use sim::parameter::Parameters;
 use sim::time::{RunPosition, Time};
 use std::fmt;
 
@@ -97,12 +97,12 @@ impl Run {
 
     /// When the run would end if its moves took no time. Random faults are planned for this length.
     pub(crate) fn end_without_moves(&self) -> Time {
-        Time(self.end.0.saturating_sub(sim::moves::time_in_mode(&self.commands).0).max(1))
+        Time(self.end.0.saturating_sub(sim::command::moves::time_in_mode(&self.commands).0).max(1))
     }
 
     /// Replaces the commands, and moves the end by the time that the moves gain or lose. Moves thus never use up the run.
     pub fn set_commands_keeping_length(&mut self, commands: Vec<TimedCommand>) {
-        let end = self.end_without_moves() + sim::moves::time_in_mode(&commands);
+        let end = self.end_without_moves() + sim::command::moves::time_in_mode(&commands);
         (self.commands, self.end) = (commands, end.min(MAX_RUN_LENGTH));
     }
 

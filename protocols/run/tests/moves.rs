@@ -1,12 +1,12 @@
 //! Move mode: seeded random moves in every lab, and the mode's rules one by one.
 
-use crate::stories::{parse, tell};
-use run::failure_search::{SearchGoal, Shrinker, run_until_violation};
+use crate::explain::stories::{parse, tell};
 use run::moves::{ActorState, Board, Caveat, Granularity, ModeCommand, Move, MoveKind, Obstacle, Preview};
+use run::search::failure_search::{SearchGoal, Shrinker, run_until_violation};
 use run::{Playback, PlaybackProgress, Run, ViolationCause, execute_run};
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::command::parse_command;
-use sim::random::{KeyedRng, RandomPurpose};
+use sim::environment::random::{KeyedRng, RandomPurpose};
 use sim::trace::{EventKind, HistoryStep};
 use sim::{ActorId, EventId, RunPosition, Span, Time};
 use testkit::pick_by_test_depth;
@@ -199,7 +199,7 @@ fn play_session(playback: &mut Playback, rng: &mut KeyedRng) {
 
 fn play_random_run(mut run: Run, seed: u64) {
     let mut rng =
-        KeyedRng::new(seed, RandomPurpose::ProtocolChoice, sim::digest::hash_of(&run.lab_id()), 0, 0);
+        KeyedRng::new(seed, RandomPurpose::ProtocolChoice, sim::trace::digest::hash_of(&run.lab_id()), 0, 0);
     (run.seed, run.end) = (seed, Time::millis(2_500));
     run.chaos = if rng.random_below(2) == 0 { ChaosLevel::High } else { ChaosLevel::None };
     let mut playback = Playback::new(run);
@@ -250,7 +250,7 @@ fn a_raft_vote_is_split_and_then_won_from_the_start() {
     let sentences = Vec::from_iter(playback.played_moves().iter().map(|played| &*played.sentence));
     assert_eq!(sentences[1..3], ["Fire n3's election timer", "Deliver n1's RequestVote to n2"]);
     assert!(playback.view().broken.is_empty());
-    assert!(!run::guarantee_status::is_outside_fault_model(&playback));
+    assert!(!run::verdict::guarantee_status::is_outside_fault_model(&playback));
 }
 
 #[test]
@@ -440,7 +440,7 @@ fn the_debugger_sees_the_rules_of_a_move() {
 fn an_external_program_refuses_the_mode() {
     let mut run = open("yours", "").run().clone();
     let source =
-        sim::ProgramSource::for_external_program(sim::code::EXTERNAL_PROGRAM_HEADER, Vec::new(), None);
+        sim::ProgramSource::for_external_program(sim::lab::code::EXTERNAL_PROGRAM_HEADER, Vec::new(), None);
     run.parameters.set_code(Some(source));
     let error = run.lab().check(&parse_command("moves on").unwrap(), &run.parameters).unwrap_err();
     assert!(
@@ -463,7 +463,7 @@ fn a_late_move_is_outside_the_model_of_a_synchronous_algorithm() {
         let timely = playback.board().unwrap().moves().find(is_timely).unwrap().clone();
         playback.make_move(&timely).unwrap();
     }
-    assert!(!run::guarantee_status::is_outside_fault_model(&playback));
+    assert!(!run::verdict::guarantee_status::is_outside_fault_model(&playback));
 
     let has_made_late_move = (0..100).any(|_| {
         let board = playback.board().unwrap();
@@ -547,7 +547,7 @@ fn a_run_with_moves_shrinks_to_one_that_playback_reproduces() {
 
     let small = shrinker.smallest_run();
     assert!(small.commands.len() <= run.commands.len() - 2, "the drop and the duplicate are not needed");
-    assert!(sim::moves::ends_in_mode(&small.commands), "{small:?}");
+    assert!(sim::command::moves::ends_in_mode(&small.commands), "{small:?}");
 
     let mut playback = Playback::new(small.clone());
     assert_eq!(playback.run(), small);

@@ -42,7 +42,7 @@ fn assert_matches_fresh_run(playback: &mut Playback) {
     let sent = new.story.arrows.len();
     for (old, new) in old.story.arrows.range(..sent).zip(&new.story.arrows) {
         assert_eq!((old.sent, old.from, old.to, old.sent_by), (new.sent, new.from, new.to, new.sent_by));
-        if new.end != sim::timeline_data::MessageOutcome::InFlight {
+        if new.end != sim::trace::timeline_data::MessageOutcome::InFlight {
             assert_eq!(old, new);
         }
     }
@@ -167,7 +167,7 @@ fn perform(playback: &mut Playback, action: &Action) {
 fn check_actions(mut run: Run, actions: &[Action], every: u64, chaos: bool) {
     run.end = Time::millis(2_000);
     if chaos {
-        run.chaos = sim::chaos::ChaosLevel::High;
+        run.chaos = sim::command::chaos::ChaosLevel::High;
     }
     let mut playback = Playback::new(run);
     playback.set_events_per_keyframe(every);
@@ -426,7 +426,7 @@ fn why_leads_back_to_the_command() {
 fn just_before_an_event_it_has_not_happened() {
     let mut run = short();
     // One command is scheduled at the start of an instant, and one is issued at the end of an instant.
-    run.commands = vec![run::text_format::parse_timed_command("400ms crash n1").unwrap()];
+    run.commands = vec![run::format::text_format::parse_timed_command("400ms crash n1").unwrap()];
     let mut playback = Playback::new(run);
     playback.advance_to(Time::millis(500));
     playback.issue_command(parse_command("restart n1").unwrap()).unwrap();

@@ -7,8 +7,8 @@ mod support;
 use divan::counter::ItemsCount;
 use divan::{Bencher, black_box};
 use serde::Serialize;
+use sim::environment::network::{LatencyModel, LinkProfile, Network};
 use sim::lab::{FaultClass, Invariant};
-use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::protocol::ActorCounts;
 use sim::{
     ActorId, Context, Event, Message, Parameter, Parameters, Protocol, RecoveryInfo, RunPosition, Running,

@@ -6,11 +6,11 @@
 //! client that does not wait for responses.
 
 use crate::command::GoalOutcome;
-use crate::context::Context;
 use crate::ids::{ActorId, OperationId};
+use crate::protocol::context::Context;
 use crate::protocol::{Event, Protocol};
 use crate::time::Span;
-use crate::timeline_data::{OperationOutcome, OperationRecord, Role, RoleCategory, Value};
+use crate::trace::timeline_data::{OperationOutcome, OperationRecord, Role, RoleCategory, Value};
 use crate::view::ActorView;
 use rand::RngExt;
 use serde::Serialize;

@@ -8,13 +8,13 @@ pub mod monitor;
 pub mod open_loop;
 pub(crate) mod routing;
 
-use crate::context::Context;
 use crate::ids::{ActorId, SyncId};
-use crate::parameter::{Parameter, Parameters};
+use crate::lab::parameter::{Parameter, Parameters};
 use crate::protocol::Protocol;
+use crate::protocol::context::Context;
 use crate::time::{Span, Time};
-use crate::timeline_data::{OperationOutcome, OperationRecord};
 use crate::trace::Trace;
+use crate::trace::timeline_data::{OperationOutcome, OperationRecord};
 use serde::Serialize;
 
 mod charts;
@@ -43,7 +43,7 @@ pub use measures::{IntervalTracker, Samples, percent};
 
 /// Settings that many labs share. To use one, name a field after it and give its default, as in `#[common(10ms)]`.
 pub mod common {
-    use crate::parameter::Parameter;
+    use crate::lab::parameter::Parameter;
     use crate::time::Span;
 
     const MAX_CONFIGURABLE_LATENCY: Span = Span::secs(10);

@@ -63,7 +63,7 @@
 //! let mut cluster = LAB.start(sim::lab::RunSetup {
 //!     parameters: Parameters::defaults(LAB.parameters()),
 //!     seed: 1,
-//!     chaos: sim::chaos::ChaosLevel::None,
+//!     chaos: sim::command::chaos::ChaosLevel::None,
 //!     end,
 //!     commands: [sim::command::parse_timed_command("50ms partition n1 n2 | n3").expect("a valid command")].into(),
 //! });
@@ -97,66 +97,42 @@
 
 extern crate self as sim;
 
-pub mod budget;
-pub mod cases;
-pub mod chaos;
-pub mod chunked_vec;
 pub mod client;
-pub mod clock;
-pub mod code;
+pub mod collections;
 pub mod command;
-pub mod compare;
-pub mod context;
-pub mod coverage;
 pub mod debug;
-pub mod digest;
-pub mod disk;
 mod english;
-pub mod every_order;
-pub mod facts;
+pub mod environment;
 pub mod figure;
-pub mod groups;
 pub mod ids;
 pub(crate) mod kernel;
 pub mod kit;
 pub mod lab;
-pub mod moves;
 pub mod names;
-pub mod network;
-pub mod ordered;
-pub mod paged_vec;
-pub mod parameter;
 pub mod prelude;
 pub mod protocol;
-pub mod random;
-pub mod relation;
-pub mod roster;
 pub mod rules;
-pub mod search_support;
-pub mod sites;
 mod spelling;
-pub mod subject;
 pub mod time;
-pub mod timeline_data;
 pub mod trace;
 pub mod view;
 pub mod whiteboard;
 pub mod world;
 
-pub use chunked_vec::ChunkedVec;
-pub use code::{ProgramError, ProgramSource};
+pub use collections::chunked_vec::ChunkedVec;
 pub use command::{Command, TimedCommand};
-pub use context::Context;
 pub use derive::{
     Actor, Choice, Display, Fact, Invariants, Measures, Message, Potholes, Settings, Timer, ToValue, protocol,
 };
 pub use ids::{ActorId, EventId, MessageId, OperationId, SyncId};
+pub use lab::code::{ProgramError, ProgramSource};
+pub use lab::parameter::{Parameter, ParameterValue, Parameters};
 pub use lab::{Lab, LabInfo, LabList, ProtocolLab, Running};
-pub use parameter::{Parameter, ParameterValue, Parameters};
+pub use protocol::context::Context;
 pub use protocol::{Event, Fact, Message, Monitor, Protocol, RecoveryInfo};
 pub use rand;
 pub use time::{RunPosition, Span, Time};
-pub use timeline_data::TimelineData;
+pub use trace::timeline_data::TimelineData;
 pub use trace::{Trace, TraceRecorder};
 pub use view::ClusterView;
 pub use world::World;

@@ -1,10 +1,10 @@
 //! A type-erased snapshot of the cluster, which the canvas and the inspector can draw without knowing the lab.
 
-use crate::code::ProgramError;
 use crate::command::syntax::Command;
 use crate::ids::{ActorId, EventId, MessageId, OperationId};
+use crate::lab::code::ProgramError;
 use crate::time::{RunPosition, Span, Time};
-use crate::timeline_data::Role;
+use crate::trace::timeline_data::Role;
 use smallvec::SmallVec;
 use std::sync::Arc;
 

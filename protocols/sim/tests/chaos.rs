@@ -1,6 +1,6 @@
 //! Tests of chaos plans: determinism, variety across seeds, levels, and what may follow the heal.
 
-use sim::chaos::{ChaosLevel, ChaosTargets, LEVEL_NAMES, plan_faults};
+use sim::command::chaos::{ChaosLevel, ChaosTargets, LEVEL_NAMES, plan_faults};
 use sim::command::{ClockChange, Command, parse_timed_command};
 use sim::lab::FaultClass;
 use sim::protocol::ActorCounts;

@@ -7,7 +7,7 @@ use sim::command::{
     MAX_COUNT_ARGUMENT, MAX_LINK_BYTES_PER_SECOND, MAX_SLOWDOWN_FACTOR, MessageSelector, TimedCommand,
     parse_command, parse_timed_command,
 };
-use sim::random::{KeyedRng, RandomPurpose};
+use sim::environment::random::{KeyedRng, RandomPurpose};
 use sim::{ActorId, RunPosition, Span, Time};
 use std::sync::Arc;
 

@@ -4,7 +4,7 @@
 use crate::random as fuzz;
 use crate::support;
 
-use sim::chaos::{ChaosLevel, LEVEL_NAMES};
+use sim::command::chaos::{ChaosLevel, LEVEL_NAMES};
 use sim::command::{parse_command, parse_timed_command, validate_command};
 use sim::lab::StopReason;
 use sim::{ActorId, Parameters, Protocol, RunPosition, Running, Span, Time};

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use sim::protocol::{Place, Timer as _};
-use sim::timeline_data::{Role, RoleCategory, Value};
+use sim::trace::timeline_data::{Role, RoleCategory, Value};
 use sim::{
     ActorId, Choice, Fact, Invariants, Measures, Message, Parameters, Potholes, Settings, Span, Time, Timer,
 };

@@ -28,6 +28,6 @@ fn load(path: &Path) -> Result<&'static dyn Lab, String> {
 }
 
 fn read(path: &Path) -> Result<&'static str, String> {
-    let text = crate::cli::run_spec::read_text_file(path).map_err(|error| error.to_string())?;
+    let text = crate::cli::runs::run_spec::read_text_file(path).map_err(|error| error.to_string())?;
     Ok(text.replace("\r\n", "\n").leak())
 }

@@ -4,8 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use lessons::CourseFileKind;
-use lessons::assignment::includes;
-use lessons::file::MAX_LESSON_FILE_BYTES;
+use lessons::assignment::format::includes;
+use lessons::format::file::MAX_LESSON_FILE_BYTES;
 
 /// Fills in the blocks of `text`, which was read from `file`. Anything but an assignment is returned unchanged.
 pub(crate) fn expand(file: &Path, text: &str) -> Result<String, String> {
@@ -49,5 +49,5 @@ fn read(folder: &Path, path: &str) -> Result<String, String> {
             MAX_LESSON_FILE_BYTES / 1000
         ));
     }
-    lessons::text_decoding::decode_text_file(&fs::read(&file).map_err(describe)?)
+    lessons::format::text_decoding::decode_text_file(&fs::read(&file).map_err(describe)?)
 }

@@ -1,8 +1,8 @@
 //! The program panel's title row, buttons and menu.
 
 use eframe::egui::{Align, Layout, Ui};
-use sim::code::Language;
-use sim::code::files::{self, ProgramFile};
+use sim::lab::code::Language;
+use sim::lab::code::files::{self, ProgramFile};
 
 use super::{EditorBuffer, EditorButtonAction, earlier_draft_label};
 use crate::action::{DebugAction, DebugCommand, RunEdit, UiAction};

@@ -6,8 +6,8 @@
 use std::cell::Cell;
 use std::ops::Range;
 
-use sim::code::files::{self, FileSpan};
-use sim::code::{Language, TokenKind};
+use sim::lab::code::files::{self, FileSpan};
+use sim::lab::code::{Language, TokenKind};
 
 /// The number of lookups after which a search gives up. Imports and assignments can form cycles.
 const MAX_LOOKUPS: u32 = 300;

@@ -4,7 +4,7 @@
 
 use eframe::egui::text_edit::TextEditState;
 use eframe::egui::{Context, Id};
-use sim::code::files::{self, FileSpan};
+use sim::lab::code::files::{self, FileSpan};
 
 use super::definition;
 use crate::state::State;

@@ -4,7 +4,7 @@
 
 use eframe::egui::text::{LayoutJob, TextFormat};
 use eframe::egui::{Align, Frame, Key, Label, Layout, Modifiers, ScrollArea, Ui, vec2};
-use sim::code::Language;
+use sim::lab::code::Language;
 
 use crate::command::Command;
 use crate::downloads::{DownloadableText, text_file};

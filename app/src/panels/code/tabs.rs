@@ -5,8 +5,8 @@ use eframe::egui::{
     self, Align, Color32, CursorIcon, Key, Layout, Popup, Pos2, Rect, Response, Role, ScrollArea, Sense,
     Stroke, Ui, UiBuilder, accesskit, pos2, vec2,
 };
-use sim::code::files::{self, FileSpan, FilesError, ProgramFile};
 use sim::kit::capitalized;
+use sim::lab::code::files::{self, FileSpan, FilesError, ProgramFile};
 
 use super::open_file::{OpenFile, SplitProgram};
 use crate::action::UiAction;

@@ -70,7 +70,8 @@ pub(in crate::panels) fn show_trail_starts(ui: &mut Ui, state: &State, operation
         return;
     }
     let trace = state.playback.trace();
-    let operations = operations.iter().rev().filter_map(|id| run::history::find_operation(trace, *id));
+    let operations =
+        operations.iter().rev().filter_map(|id| run::format::history::find_operation(trace, *id));
     let mut answered = operations.filter(|it| it.answered_by.is_some()).take(MAX_TRAIL_STARTS).peekable();
     // The debugger's pane has no room to spare for the question.
     if answered.peek().is_some() && !state.is_debugging() {

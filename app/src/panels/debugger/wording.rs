@@ -2,8 +2,8 @@
 
 use run::debug::{LineValue, SourceLine};
 use sim::EventId;
-use sim::code::files::Location;
-use sim::code::{Language, TokenKind};
+use sim::lab::code::files::Location;
+use sim::lab::code::{Language, TokenKind};
 
 use crate::state::State;
 use crate::state::debugger::stepping::Handler;

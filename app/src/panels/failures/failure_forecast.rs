@@ -1,7 +1,7 @@
 //! The "Point of no return" panel: a chart of how often the failure recurs when the run is replayed from each point in time.
 
 use eframe::egui::{CornerRadius, Rect, Role, Sense, Shape, Stroke, Ui, WidgetInfo, pos2, vec2};
-use run::failure_forecast::{
+use run::explain::failure_forecast::{
     DEFAULT_CONTINUATIONS_PER_FORK, FailureForecaster, FailureProbabilityEstimate, FailureProbabilityJump,
     ViolationOnsetEstimate,
 };

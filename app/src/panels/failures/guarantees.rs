@@ -1,9 +1,9 @@
 //! The list of guarantees: each with its standard name, its definition and its status, followed by the coverage goals.
 
 use eframe::egui::{CollapsingHeader, Response, Ui};
-use run::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus, InvariantGuaranteeStatus};
-use run::guarantees::{self, GuaranteeDescription};
 use run::sorting::SharedSort;
+use run::verdict::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus, InvariantGuaranteeStatus};
+use run::verdict::guarantees::{self, GuaranteeDescription};
 use run::{Playback, ViolationCause};
 use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::{Invariant, InvariantMode, InvariantStatus, Pothole};
@@ -307,7 +307,7 @@ mod tests {
     use sim::RunPosition;
 
     fn row(id: &'static str, promised: GuaranteeOfferStatus, violated_at: Option<u64>) -> GuaranteeRow {
-        let broken = violated_at.map(|event| run::guarantee_status::GuaranteeViolation {
+        let broken = violated_at.map(|event| run::verdict::guarantee_status::GuaranteeViolation {
             at: Time::millis(1_500),
             event: EventId(event),
             sentence: "the write of tea is missing".to_owned(),

@@ -1,7 +1,7 @@
 //! How the open run does on the requirement of the test that it comes from.
 
 use eframe::egui::Ui;
-use lessons::assignment::unmet::{RequirementStatus, Unmet};
+use lessons::assignment::judge::unmet::{RequirementStatus, Unmet};
 use sim::kit::capitalized;
 
 use super::story::plain;

@@ -3,7 +3,7 @@
 use eframe::egui::{Label, Ui};
 use run::Playback;
 use run::story::{Step, StoryBuilder};
-use sim::code::files::Location;
+use sim::lab::code::files::Location;
 use sim::{RunPosition, Span};
 
 use crate::action::{CodeAction, ComparisonAction, InternalAction, UiAction};

@@ -17,7 +17,7 @@ fn describe_version(state: &State, text: &str) -> String {
 
 /// A name such as `version 3f2a`.
 pub(in crate::panels) fn version_name(text: &str) -> String {
-    format!("version {:04x}", sim::digest::hash_of(text) & 0xffff)
+    format!("version {:04x}", sim::trace::digest::hash_of(text) & 0xffff)
 }
 
 pub(in crate::panels) fn show_version(ui: &mut Ui, state: &State, tested: TestedProgram<'_>) {

@@ -4,11 +4,11 @@
 use check::names::Guarantee;
 use eframe::egui::{CornerRadius, Frame, Margin, Response, Sense, Stroke, StrokeKind, Ui, pos2, vec2};
 use run::Playback;
-use run::guarantee_status::GuaranteeStatus;
-use run::live_checker::CounterexampleOperation;
+use run::verdict::guarantee_status::GuaranteeStatus;
+use run::verdict::live_checker::CounterexampleOperation;
 use run::{Counterexample, LiveVerdict};
 use sim::kit::{capitalized, join_as_prose_list};
-use sim::timeline_data::OperationOutcome;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::view::ActorStatus;
 use sim::{EventId, OperationId, RunPosition};
 
@@ -335,7 +335,7 @@ fn show_counterexample(
 /// Returns the label of an operation in the counterexample diagram. For a transaction, the client and the request are appended to
 /// the checker's name for it, such as `T1`, so that the user can find it on the timeline.
 fn counterexample_operation_label(playback: &Playback, proof: &CounterexampleOperation) -> String {
-    match run::history::find_operation(playback.trace(), proof.operation) {
+    match run::format::history::find_operation(playback.trace(), proof.operation) {
         Some(operation) if operation.function == "txn" && proof.label.starts_with('T') => {
             let refused = if operation.outcome == OperationOutcome::Failed { ", failed" } else { "" };
             format!("{} ({}: {}{refused})", proof.label, proof.client, operation.label)
@@ -374,7 +374,7 @@ fn show_counterexample_operation_box(
 /// Shows a guarantee's status icon and name. The name is the one that all labs share, even if the open lab has its own name for
 /// the guarantee.
 pub fn show_guarantee_status_row(ui: &mut Ui, status: &GuaranteeStatus) -> Response {
-    GuaranteeRow::from_status(status, run::guarantees::describe_standard_guarantee(status.guarantee))
+    GuaranteeRow::from_status(status, run::verdict::guarantees::describe_standard_guarantee(status.guarantee))
         .show_name_and_status(ui)
 }
 

@@ -2,10 +2,11 @@
 //! target, progress and result.
 
 use eframe::egui::{CollapsingHeader, ProgressBar, Ui};
-use lessons::assignment::test_result::TestOutcome;
+use lessons::assignment::judge::test_result::TestOutcome;
 use run::Playback;
-use run::failure_search::{self, FoundViolation, SearchGoal, ShrinkStats};
-use run::{Run, guarantees};
+use run::Run;
+use run::search::failure_search::{self, FoundViolation, SearchGoal, ShrinkStats};
+use run::verdict::guarantees;
 use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::Pothole;
 use sim::{Lab, RunPosition};
@@ -387,7 +388,7 @@ fn show_failing_run(
         return;
     }
     ui.add_space(spacing::STANDARD_GAP);
-    if run.commands.is_empty() && run.chaos != sim::chaos::ChaosLevel::None {
+    if run.commands.is_empty() && run.chaos != sim::command::chaos::ChaosLevel::None {
         ui.label(theme::secondary_text(ui, "This run has random faults, and no commands."));
     } else if run.commands.is_empty() {
         ui.label(theme::secondary_text(

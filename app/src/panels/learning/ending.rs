@@ -79,7 +79,7 @@ fn link_for_suggested_next_activity(entry: &str, own_id: &str) -> Option<(String
     let mut set = Vec::new();
     for assignment in words {
         run.parameters.assign(assignment).ok()?;
-        if assignment == lessons::editions::PYTHON_SETTING {
+        if assignment == lessons::library::editions::PYTHON_SETTING {
             continue;
         }
         let (id, value) = assignment.split_once('=')?;

@@ -5,7 +5,7 @@
 use eframe::egui::style::ScrollAnimation;
 use eframe::egui::{Align, Id, Label, Layout, Response, ScrollArea, Sense, Ui, vec2};
 use lessons::condition::ConditionEventWindow;
-use lessons::prose::{Paragraph, RenderedProseSpan};
+use lessons::format::prose::{Paragraph, RenderedProseSpan};
 use lessons::scene::{MarkedPhrase, Passage};
 use lessons::session::{AnswerFeedback, Departure, LearnerAnswer};
 use lessons::{HintKind, StepPhase};
@@ -419,8 +419,10 @@ impl<'a> LessonStepRenderer<'a> {
         ui.label(style.text(ui, &prediction.question, FontWeight::Semibold));
         ui.add_space(if is_compact { 0.0 } else { spacing::TIGHT_GAP });
 
-        let mut order =
-            lessons::guessability::choice_display_order(active_lesson.lesson(), active_lesson.current_step());
+        let mut order = lessons::check::guessability::choice_display_order(
+            active_lesson.lesson(),
+            active_lesson.current_step(),
+        );
         order.push(prediction.choices.len());
         let in_figure = pointing::show_instruction(ui, self.state, active_lesson, style);
         order.retain(|choice| !in_figure.contains(choice));

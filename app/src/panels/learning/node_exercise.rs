@@ -4,7 +4,7 @@ use eframe::egui::accesskit::Live;
 use eframe::egui::{
     Align, Id, Label, Layout, Response, Role, ScrollArea, Sense, Stroke, StrokeKind, Ui, vec2,
 };
-use sim::cases::{Case, Harm};
+use sim::lab::cases::{Case, Harm};
 
 use super::exercise::{show_task, stage_height};
 use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};

@@ -3,7 +3,7 @@
 use eframe::egui::accesskit::Live;
 use eframe::egui::{Id, ScrollArea, Ui};
 use lessons::condition::ConditionEventWindow;
-use lessons::prose::{Paragraph, RenderedProseSpan};
+use lessons::format::prose::{Paragraph, RenderedProseSpan};
 
 use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};
 use super::prose::{ProseStyle, show_styled_paragraph};

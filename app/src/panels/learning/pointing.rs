@@ -8,7 +8,7 @@ use eframe::egui::{
 };
 use lessons::StepPhase;
 use lessons::session::LearnerAnswer;
-use run::scene::{Candidates, Target};
+use run::pictures::scene::{Candidates, Target};
 use sim::ActorId;
 
 use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};

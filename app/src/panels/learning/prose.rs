@@ -6,8 +6,8 @@ use eframe::egui::text::{LayoutJob, TextFormat};
 use eframe::egui::{
     Color32, CursorIcon, FontId, Galley, Pos2, Rect, Response, RichText, Role, Sense, Stroke, Ui, pos2,
 };
-use lessons::prose::RenderedProseSpan;
-use run::scene::Mark;
+use lessons::format::prose::RenderedProseSpan;
+use run::pictures::scene::Mark;
 use sim::RunPosition;
 
 use crate::icons::{self, Icon};

@@ -1,7 +1,7 @@
 //! A review's score, the links to what the learner should revise, and the way back from those links.
 
 use eframe::egui::Ui;
-use lessons::step_references::{format_step_reference, split_lesson_and_step};
+use lessons::library::step_references::{format_step_reference, split_lesson_and_step};
 use lessons::{Lesson, LessonStep};
 
 use crate::action::{InternalAction, LessonAction, StudyAction, UiAction};

@@ -1,7 +1,7 @@
 //! The row of dots that shows a lesson's progress. Clicking a dot opens its step. A small window has them in a menu.
 
 use eframe::egui::{Align, Atom, Button, CursorIcon, Label, Layout, Popup, Role, Sense, Stroke, Ui, vec2};
-use lessons::step_references::format_step_reference;
+use lessons::library::step_references::format_step_reference;
 
 use crate::action::{LessonAction, UiAction};
 use crate::state::State;

@@ -3,9 +3,9 @@
 
 use eframe::egui::{Align, Grid, Label, Layout, Popup, ProgressBar, ScrollArea, Ui, vec2};
 use run::Playback;
-use run::figure::compare::{self, ReferenceComparison};
-use run::figure::distribution::EmpiricalDistribution;
-use run::figure::provenance;
+use run::pictures::figure::compare::{self, ReferenceComparison};
+use run::pictures::figure::distribution::EmpiricalDistribution;
+use run::pictures::figure::provenance;
 use sim::Lab;
 use sim::figure::{CurveDataSource, Figure, FigureReproductionMethod};
 use sim::names;
@@ -215,7 +215,7 @@ fn needs_log_axis(computed: &FigureResult) -> bool {
 
 fn series_from_curve(
     style_index: usize,
-    curve: &run::figure::SimulatedCurve,
+    curve: &run::pictures::figure::SimulatedCurve,
     kind: SeriesInterpolation,
 ) -> Series<'_> {
     Series { name: &curve.name, number: style_index, published: false, kind, points: &curve.points }
@@ -242,7 +242,7 @@ pub fn reference_curve_data_sources(lab: &dyn Lab, figure: &Figure) -> Vec<(&'st
 /// Builds a chart that plots the simulation's results, `simulated_curves`, alongside the reference curves of `figure`.
 pub fn figure_chart<'a>(
     figure: &'a Figure,
-    simulated_curves: &'a [run::figure::SimulatedCurve],
+    simulated_curves: &'a [run::pictures::figure::SimulatedCurve],
 ) -> Chart<'a> {
     let shares = matches!(figure.ours, FigureReproductionMethod::Distribution { .. });
     let kind = if shares { SeriesInterpolation::EmpiricalCdf } else { SeriesInterpolation::Linear };
@@ -356,7 +356,7 @@ fn show_compute_buttons(
 }
 
 /// A table with a row for each point of each curve.
-fn curves_as_csv(curves: &[run::figure::SimulatedCurve]) -> String {
+fn curves_as_csv(curves: &[run::pictures::figure::SimulatedCurve]) -> String {
     let mut csv = "curve,x,y\n".to_owned();
     for curve in curves {
         // A spreadsheet would take a leading sign for the start of a formula.
@@ -629,8 +629,9 @@ mod tests {
     fn a_figure_has_each_curve_twice_in_one_colour() {
         let figure = &catalog::lab("raft").unwrap().figures()[0];
         let plan =
-            run::figure::FigurePlan::for_figure(catalog::lab("raft").unwrap(), figure, Some(1)).unwrap();
-        let mut making = run::figure::FigureComputation::new(plan);
+            run::pictures::figure::FigurePlan::for_figure(catalog::lab("raft").unwrap(), figure, Some(1))
+                .unwrap();
+        let mut making = run::pictures::figure::FigureComputation::new(plan);
         while !making.advance_and_check_done(100_000) {}
         let made = making.curves();
         let chart = figure_chart(figure, &made);

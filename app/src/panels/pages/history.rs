@@ -3,7 +3,7 @@
 
 use check::check::GuaranteeResult;
 use eframe::egui::{Align, CentralPanel, Frame, Layout, Margin, Panel, ScrollArea, Ui, vec2};
-use run::guarantees::describe_standard_guarantee;
+use run::verdict::guarantees::describe_standard_guarantee;
 
 use super::consistency_models;
 use crate::action::{self, AppPage, Selection, UiAction};

@@ -6,7 +6,7 @@ use lessons::StepPhase;
 use run::Playback;
 use sim::Command;
 use sim::command::ActorSelector;
-use sim::timeline_data::RoleCategory;
+use sim::trace::timeline_data::RoleCategory;
 
 use crate::action::{AppPage, LessonAction, SidePanelTab, UiAction};
 use crate::state::State;

@@ -3,9 +3,9 @@
 use eframe::egui::text::LayoutJob;
 use eframe::egui::{Label, Margin, ScrollArea, Ui, vec2};
 use lessons::condition::ConditionEventWindow;
-use lessons::prose::{Paragraph, RenderedProseSpan};
+use lessons::format::prose::{Paragraph, RenderedProseSpan};
 use run::Playback;
-use sim::code::Language;
+use sim::lab::code::Language;
 
 use crate::panels::learning::prose::show_paragraph;
 use crate::state::problems::handout::Block;

@@ -1,9 +1,9 @@
 //! The list of an assignment's named tests, with their results and the marks that they earn.
 
 use eframe::egui::{Align, Id, Layout, ProgressBar, Response, Role, Sense, Ui, accesskit, vec2};
-use lessons::assignment::named_tests::NamedTest;
-use lessons::assignment::scheme::{describe_points, format_points};
-use lessons::assignment::test_result::{FailureReason, TestOutcome, TestResult};
+use lessons::assignment::format::named_tests::NamedTest;
+use lessons::assignment::format::scheme::{describe_points, format_points};
+use lessons::assignment::judge::test_result::{FailureReason, TestOutcome, TestResult};
 
 use crate::action::{TestAction, UiAction};
 use crate::icons::{self, Icon};

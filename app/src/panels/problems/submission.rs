@@ -11,7 +11,7 @@ use crate::text_format::bind_units;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 use crate::within::Within;
-use lessons::assignment::scheme::describe_points;
+use lessons::assignment::format::scheme::describe_points;
 
 /// Shows the open assignment: its task, its requirements and a list of the requirements that are not met yet.
 pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {

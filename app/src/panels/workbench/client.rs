@@ -2,11 +2,11 @@
 
 use eframe::egui::{Key, Popup, Ui};
 use run::Playback;
-use run::responses::{Response, last_response};
+use run::explain::responses::{Response, last_response};
 use sim::ActorId;
 use sim::kit::capitalized;
 use sim::names::NameKind;
-use sim::timeline_data::OperationOutcome;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::view::{ActorStatus, ActorView};
 
 use crate::action::UiAction;

@@ -2,7 +2,7 @@
 
 use eframe::egui::{Key, ScrollArea, Ui};
 use run::Playback;
-use run::ineffective_commands::IneffectiveCommand;
+use run::verdict::ineffective_commands::IneffectiveCommand;
 use sim::kit::capitalized;
 use sim::names::DisplayNames;
 use sim::{RunPosition, TimedCommand};
@@ -38,7 +38,7 @@ impl CommandListPanel {
             ));
         }
         ScrollArea::vertical().id_salt("commands").auto_shrink([false, true]).show(ui, |ui| {
-            for (index, (timed, is_move)) in sim::moves::with_mode(commands).enumerate() {
+            for (index, (timed, is_move)) in sim::command::moves::with_mode(commands).enumerate() {
                 self.show_command_row(ui, &state.playback, index, (timed, is_move), actions);
             }
             if matches!(&self.line_being_edited, Some((index, ..)) if *index == commands.len()) {
@@ -105,7 +105,8 @@ impl CommandListPanel {
             });
         // Before the command has run, its kind of message may not have been sent yet.
         let trace = (playback.shown_moment() > timed.at).then(|| playback.trace());
-        let note = idle.or_else(|| run::warnings::command_warning(playback.run(), &timed.command, trace));
+        let note =
+            idle.or_else(|| run::verdict::warnings::command_warning(playback.run(), &timed.command, trace));
         if let Some(note) = note.filter(|_| !timed.disabled) {
             widgets::indented_label(ui, spacing::SECTION_GAP, theme::secondary_text(ui, note));
         }
@@ -189,7 +190,8 @@ fn format_timed_command(names: DisplayNames, timed: &TimedCommand) -> String {
 
 /// Parses a timed command, such as `1.5s partition n1 | n2 n3`, and checks that it is valid for the open run.
 fn parse_and_validate_command(playback: &Playback, text: &str) -> Result<TimedCommand, String> {
-    let mut timed = run::text_format::parse_timed_command(text.trim()).map_err(|error| error.to_string())?;
+    let mut timed =
+        run::format::text_format::parse_timed_command(text.trim()).map_err(|error| error.to_string())?;
     playback.lab().names().resolve_aliases(&mut timed.command);
     playback.validate_command(&timed.command).map_err(|error| error.to_string())?;
     Ok(timed)

@@ -6,7 +6,7 @@ use run::debug::{self, Location, Root};
 use sim::kit::capitalized;
 use sim::names::NameKind;
 use sim::rules::RuleFiring;
-use sim::timeline_data::{MessageArrow, RoleCategory, TimelineActorState, TimelineLane};
+use sim::trace::timeline_data::{MessageArrow, RoleCategory, TimelineActorState, TimelineLane};
 use sim::view::{ActorStatus, ActorView};
 use sim::{ActorId, EventId, MessageId, RunPosition, TimelineData};
 
@@ -607,10 +607,10 @@ fn show_violation_details(ui: &mut Ui, state: &State, violation_index: usize, ac
     widgets::verdict_heading(
         ui,
         theme::Verdict::Violated,
-        &run::guarantees::violation_headline(state.lab(), name, &sentence),
+        &run::verdict::guarantees::violation_headline(state.lab(), name, &sentence),
     );
     ui.label(theme::body_text(guarantees::clause_to_sentence(&sentence)));
-    let guarantee = run::guarantees::describe_violated(state.lab(), name, &sentence);
+    let guarantee = run::verdict::guarantees::describe_violated(state.lab(), name, &sentence);
     ui.label(theme::secondary_text(
         ui,
         format!("This violates {}. {}", guarantee.title, guarantee.definition),

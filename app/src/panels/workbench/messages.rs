@@ -2,7 +2,7 @@
 
 use eframe::egui::{Sense, Ui, UiBuilder, vec2};
 use run::Playback;
-use run::diagram::DiagramSpec;
+use run::pictures::diagram::DiagramSpec;
 use sim::EventId;
 
 use crate::action::{MESSAGES_TAB_ID, UiAction};

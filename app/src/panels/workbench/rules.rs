@@ -93,7 +93,7 @@ fn find_rule_exercises(lab_id: &str) -> Vec<RuleExercise> {
         (exercise.lab.about().id == lab_id).then(|| RuleExercise {
             rule_id: exercise.rule,
             label: format!("Exercise: {}", exercise.title),
-            step_reference: lessons::step_references::format_step_reference(&lesson.id, &step.id),
+            step_reference: lessons::library::step_references::format_step_reference(&lesson.id, &step.id),
         })
     });
     found.collect()

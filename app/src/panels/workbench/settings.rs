@@ -1,14 +1,14 @@
 //! The settings panel: the lab's potholes and settings, and the run's seed, chaos level and length.
 
 use run::Playback;
-use run::failure_search::describe_changed_settings;
+use run::search::failure_search::describe_changed_settings;
 use sim::Lab;
+use sim::collections::ordered::SortedMap;
 use sim::names::NameKind;
-use sim::ordered::SortedMap;
 
 use eframe::egui::{Key, RichText, Ui};
-use sim::chaos::ChaosLevel;
-use sim::parameter::{Parameter, ParameterKind, ParameterValue};
+use sim::command::chaos::ChaosLevel;
+use sim::lab::parameter::{Parameter, ParameterKind, ParameterValue};
 
 use super::{rules, source};
 use crate::action::{RunEdit, UiAction, ViolationSearchAction};
@@ -82,7 +82,7 @@ impl SettingsPanel {
             ui.label(theme::body_text(format!("{changes} {rule}")));
             ui.add_space(spacing::STANDARD_GAP);
         }
-        for note in run::warnings::setting_warnings(state.playback.run()) {
+        for note in run::verdict::warnings::setting_warnings(state.playback.run()) {
             ui.label(theme::body_text(format!("Note: {note}")));
             ui.add_space(spacing::STANDARD_GAP);
         }
@@ -188,7 +188,7 @@ impl SettingsPanel {
             "The seed determines every random choice, so the same seed always produces the same run.",
         );
         if let Some(text) = self.show_value_field(ui, "seed", "Seed", &shown.seed.to_string()) {
-            actions.push(match run::text_format::parse_seed(&text) {
+            actions.push(match run::format::text_format::parse_seed(&text) {
                 Ok(seed) => UiAction::Edit(RunEdit::Seed(seed)),
                 Err(error) => UiAction::Say(error.to_string()),
             });

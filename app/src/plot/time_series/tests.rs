@@ -5,7 +5,7 @@ use crate::raster::{ScreenshotOptions, kittest::assert_matches_snapshot, take_sc
 use eframe::egui::{Theme, accesskit};
 use egui_kittest::{Harness, kittest::NodeT, kittest::Queryable};
 use run::Run;
-use sim::timeline_data::TimelineData;
+use sim::trace::timeline_data::TimelineData;
 
 fn playback(ms: u64) -> Playback {
     let mut playback = Playback::new(Run::new(catalog::LABS[0]));

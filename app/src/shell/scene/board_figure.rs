@@ -2,7 +2,7 @@
 
 use eframe::egui::Ui;
 use lessons::StepPhase;
-use run::scene::Mark;
+use run::pictures::scene::Mark;
 
 use crate::action::UiAction;
 use crate::board::{BoardInputs, BoardView};

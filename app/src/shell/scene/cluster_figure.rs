@@ -1,7 +1,7 @@
 //! The cluster as a scene's figure: the ordinary canvas with only the chosen actors, above a line that names the others.
 
 use eframe::egui::{Align, Layout, Rect, Ui, vec2};
-use run::scene::{FigureContent, Scene};
+use run::pictures::scene::{FigureContent, Scene};
 use sim::ActorId;
 
 use super::header::{is_roomy, row_ui};

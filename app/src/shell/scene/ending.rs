@@ -2,7 +2,7 @@
 
 use lessons::StepPhase;
 use run::Playback;
-use run::scene::Scene;
+use run::pictures::scene::Scene;
 
 use crate::state::State;
 

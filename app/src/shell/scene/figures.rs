@@ -5,8 +5,8 @@
 use eframe::egui::{Rect, Ui, Vec2, vec2};
 use lessons::StepPhase;
 use run::Playback;
-use run::diagram::MessageDiagram;
-use run::scene::{Figure, FigureContent, Mark, Scene, panel_shows};
+use run::pictures::diagram::MessageDiagram;
+use run::pictures::scene::{Figure, FigureContent, Mark, Scene, panel_shows};
 use sim::ActorId;
 use sim::view::InFlightMessageView;
 

@@ -1,7 +1,7 @@
 //! What goes above a scene's figure: its title and caption, the chips of the faults, and the switch between two figures.
 
 use eframe::egui::{Align, Label, Layout, Rect, RichText, Ui, UiBuilder, vec2};
-use run::scene::{FigureContent, Scene};
+use run::pictures::scene::{FigureContent, Scene};
 
 use crate::action::UiAction;
 use crate::panels::workbench::chips;

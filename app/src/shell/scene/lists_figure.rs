@@ -3,7 +3,7 @@
 //! The first lesson shows this figure, so nothing here may use [`run::on_demand`].
 
 use eframe::egui::{Rect, Ui};
-use run::scene::{FigureContent, Mark, PanelSpec, Scene};
+use run::pictures::scene::{FigureContent, Mark, PanelSpec, Scene};
 use sim::EventId;
 use sim::whiteboard::{Diagram, Grid};
 

@@ -7,7 +7,7 @@ mod requirement;
 pub(crate) mod stepping;
 pub(crate) mod values;
 
-use lessons::assignment::unmet::RequirementCheck;
+use lessons::assignment::judge::unmet::RequirementCheck;
 
 use super::State;
 use crate::action::{

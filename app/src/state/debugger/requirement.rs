@@ -1,8 +1,8 @@
 //! The requirement of the test whose failing run is open. It is checked again whenever that run gets another program.
 
-use lessons::assignment::scenarios::Requirement;
-use lessons::assignment::test_result::TestFailure;
-use lessons::assignment::unmet::{RequirementCheck, RequirementStatus, Unmet};
+use lessons::assignment::format::scenarios::Requirement;
+use lessons::assignment::judge::test_result::TestFailure;
+use lessons::assignment::judge::unmet::{RequirementCheck, RequirementStatus, Unmet};
 use run::story::Harm;
 
 use crate::state::State;

@@ -7,7 +7,7 @@ mod tests;
 use std::collections::{BTreeMap, VecDeque};
 
 use run::debug::{Frame, LineStep, Position, Query, SourceLine, Stepper};
-use sim::code::Language;
+use sim::lab::code::Language;
 use sim::trace::EventKind;
 use sim::{ActorId, EventId};
 

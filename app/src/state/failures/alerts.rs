@@ -1,9 +1,9 @@
 //! Interruptions that must happen only once: the pause at each violation, and warnings about a run that cannot play as it was saved.
 
-use run::ineffective_commands::{IncompleteCommand, IncompleteStatus};
+use run::verdict::ineffective_commands::{IncompleteCommand, IncompleteStatus};
 use run::{LiveVerdict, Playback};
 use sim::EventId;
-use sim::ordered::SortedSet;
+use sim::collections::ordered::SortedSet;
 
 use crate::state::State;
 use crate::state::storage::saved_state::{MAX_USER_CAUSED_VIOLATIONS, SavedState, UserCausedViolation};

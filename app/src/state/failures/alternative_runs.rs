@@ -2,8 +2,8 @@
 //! a violation's point of no return.
 
 use run::Playback;
-use run::compare::{RunComparison, TraceDivergence};
-use run::failure_forecast::ForecastSamplingPlan;
+use run::explain::compare::{RunComparison, TraceDivergence};
+use run::explain::failure_forecast::ForecastSamplingPlan;
 use sim::{RunPosition, Time};
 
 use crate::action;
@@ -114,7 +114,7 @@ impl State {
             };
             return self.toasts.show_message(message.to_owned());
         };
-        if run.chaos == sim::chaos::ChaosLevel::None {
+        if run.chaos == sim::command::chaos::ChaosLevel::None {
             run.end = self.playback.run().end.max(run.end);
         }
         let name =
@@ -133,7 +133,7 @@ impl State {
         let Some(futures) = &self.alternative_runs.failure_forecast else { return };
         let plan = futures.forecaster().plan();
         let mut run = plan.base_run().clone();
-        if run.chaos == sim::chaos::ChaosLevel::None {
+        if run.chaos == sim::command::chaos::ChaosLevel::None {
             run.end = self.playback.run().end.max(run.end);
         }
         let at = RunPosition::end_of(plan.base_run_violation_time());

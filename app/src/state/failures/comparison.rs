@@ -5,7 +5,7 @@
 
 use run::{Playback, Run};
 use sim::names::NameKind;
-use sim::timeline_data::{OperationOutcome, OperationRecord};
+use sim::trace::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{ActorId, Command, EventId, Lab, RunPosition, Time, Trace};
 
 use crate::action::{self, ComparisonVariation};
@@ -321,7 +321,7 @@ impl TraceComparison {
                 _ => found = Some(self.compared_event_count),
             }
         }
-        if let Some(fact) = run::compare::first_different_fact(
+        if let Some(fact) = run::explain::compare::first_different_fact(
             original,
             variant,
             compared..EventId(self.compared_event_count),
@@ -364,7 +364,7 @@ fn first_client_difference(
     theirs: &[OperationRecord],
     simulated_until: Time,
 ) -> Option<FirstDifferenceBetweenRuns> {
-    let clients: sim::ordered::SortedSet<ActorId> =
+    let clients: sim::collections::ordered::SortedSet<ActorId> =
         ours.iter().chain(theirs).map(|operation| operation.client).collect();
     let mut first: Option<FirstDifferenceBetweenRuns> = None;
     for client in clients {
@@ -456,7 +456,8 @@ mod tests {
         });
         // The leader answers a read at once, which is a different fact just before the first different event.
         let (here, there) = (state.playback.trace(), beside.compared_run_playback().trace());
-        let fact = run::compare::first_different_fact(here, there, EventId(0)..EventId(first.unwrap()));
+        let fact =
+            run::explain::compare::first_different_fact(here, there, EventId(0)..EventId(first.unwrap()));
         assert_eq!(Some(difference.at), fact.map(|fact| fact.at));
         assert_ne!(difference.here, difference.there);
         state.apply_action(UiAction::Beside(action::ComparisonAction::EndComparison));

@@ -4,9 +4,9 @@
 //! guarantee, so that nothing checks it.
 
 use run::Run;
-use run::guarantee_status::GuaranteeOfferStatus;
 use run::report::RunExecution;
 use run::story::Harm;
+use run::verdict::guarantee_status::GuaranteeOfferStatus;
 use sim::{Span, Time};
 
 use super::comparison::derive_compared_run;

@@ -2,10 +2,11 @@
 //! presentations and `window.potholes.state()` all show it.
 
 use check::names::Guarantee;
-use lessons::assignment::unmet::RequirementStatus;
-use run::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus};
+use lessons::assignment::judge::unmet::RequirementStatus;
 use run::story::Harm;
-use run::{LiveVerdict, Playback, guarantees};
+use run::verdict::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus};
+use run::verdict::guarantees;
+use run::{LiveVerdict, Playback};
 use sim::lab::{Invariant, InvariantMode, Quorum};
 use sim::view::{ActorStatus, ClusterView};
 use sim::{ActorId, EventId, Time};
@@ -162,7 +163,7 @@ impl HeadlineSubject {
 
 /// Whether an outage, in which reads are waiting, is known to affect writes too.
 fn are_writes_blocked(playback: &Playback) -> bool {
-    run::outage::is_write_waiting(playback.trace(), playback.shown_moment().at)
+    run::verdict::outage::is_write_waiting(playback.trace(), playback.shown_moment().at)
         || quorum_loss_headline(playback) == Some(WRITES_BLOCKED_TEXT)
 }
 
@@ -392,7 +393,7 @@ fn headline_without_violation(playback: &Playback) -> VerdictHeadline {
         |promise: &&GuaranteeStatus| matches!(promise.promised, GuaranteeOfferStatus::Outside(_));
     let is_relevant = |promise: &&GuaranteeStatus| !of_history || promise.guarantee == main.name();
     match playback.guarantee_statuses().iter().filter(is_relevant).any(|promise| is_outside(&promise)) {
-        true if !of_history && !run::guarantee_status::is_outside_fault_model(playback) => {
+        true if !of_history && !run::verdict::guarantee_status::is_outside_fault_model(playback) => {
             VerdictHeadline::new(Verdict::Holds, &holds, " so far", about)
         }
         true if holds == GUARANTEES_HOLD_TEXT => {

@@ -3,9 +3,9 @@
 //! Both need a causal cone, which is expensive to compute, so it is cached for as long as its subject stays the same.
 
 use run::Playback;
-use run::causal_cone::CausalCone;
+use run::explain::causal_cone::CausalCone;
 use sim::names::NameKind;
-use sim::timeline_data::{MessageOutcome, RoleCategory, TimelineActorState};
+use sim::trace::timeline_data::{MessageOutcome, RoleCategory, TimelineActorState};
 use sim::view::{ActorView, ClusterView, StatePanelBody};
 use sim::{ActorId, EventId, RunPosition};
 

@@ -4,8 +4,8 @@
 mod measures;
 mod outline;
 
-use lessons::assignment::design_test::Quantity;
-use run::scene::Mark;
+use lessons::assignment::judge::design_test::Quantity;
+use run::pictures::scene::Mark;
 use run::story::{Harm, HarmKind, Story, StoryBuilder};
 use run::{Playback, PlaybackProgress, Run};
 use sim::{Lab, RunPosition, Span, Time, TimedCommand};

@@ -5,13 +5,14 @@
 
 use std::sync::{Mutex, PoisonError};
 
+use lessons::assignment::judge::test_result::{TestFailure, TestOutcome};
 use lessons::assignment::judge::{Judge, Status};
-use lessons::assignment::test_result::{TestFailure, TestOutcome};
-use run::failure_search::{
+use run::search::failure_search::{
     CoverageReport, FailureSearch, FoundViolation, SearchBudget, SearchGoal, SearchProgress, ShrinkStats,
     SingleFaultCoverage, Variation, describe_coverage, relevant_potholes,
 };
-use run::{Playback, Run, guarantees};
+use run::verdict::guarantees;
+use run::{Playback, Run};
 use sim::lab::InvariantMode;
 use sim::{Lab, RunPosition, Span, Time};
 
@@ -804,7 +805,7 @@ mod tests {
         let mut state = state(&bug, bug.pothole);
         let own = state.playback.run().clone();
         state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
-        let mut chase = run::failure_search::FailureSearch::new(&own, SearchGoal::AnyViolation);
+        let mut chase = run::search::failure_search::FailureSearch::new(&own, SearchGoal::AnyViolation);
         while chase.smallest_failure().is_none() {
             chase.advance_and_check_done(u64::MAX);
         }

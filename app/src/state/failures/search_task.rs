@@ -3,7 +3,7 @@
 //! The open run may have neither. It may be a failure that an earlier search found, and the editor may have newer text.
 
 use run::{Playback, Run};
-use sim::code::files;
+use sim::lab::code::files;
 use sim::{Command, RunPosition};
 
 use crate::action::RunEdit;
@@ -23,7 +23,7 @@ pub struct TestedProgram<'a> {
 /// commands tells it from a lab that has just been opened.
 fn digest_of_failure(run: &Run) -> String {
     let identity = format!("{}{}", run.to_setup().to_text(None, None), run.commands.is_empty());
-    format!("{:x}", sim::digest::hash_of(&identity))
+    format!("{:x}", sim::trace::digest::hash_of(&identity))
 }
 
 impl SavedState {

@@ -1,6 +1,6 @@
 //! Shows a failure's story as a scene: one message diagram, with a mark for each step.
 
-use run::scene::Scene;
+use run::pictures::scene::Scene;
 
 use crate::state::State;
 use crate::state::scene::tells_story;

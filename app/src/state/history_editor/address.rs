@@ -13,7 +13,7 @@ pub(crate) fn open_action() -> UiAction {
 }
 
 pub(in crate::state) fn leads_to_editor(link: &str) -> bool {
-    let rest = run::link::url_payload(link).strip_prefix(PAGE);
+    let rest = run::format::link::url_payload(link).strip_prefix(PAGE);
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['=', '&']))
 }
 
@@ -24,7 +24,7 @@ pub(super) fn format(history: &History, model: Model) -> String {
 /// The history and the model that a link names. As in other links, unknown options are ignored.
 pub(super) fn parse(link: &str) -> Result<(Option<History>, Option<Model>), String> {
     let option = |name: &str| {
-        let mut options = run::link::url_payload(link).split('&');
+        let mut options = run::format::link::url_payload(link).split('&');
         options.find_map(|option| option.strip_prefix(name)?.strip_prefix('='))
     };
     let history = option(PAGE).map(History::from_link).transpose()?;

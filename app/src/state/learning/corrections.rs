@@ -4,7 +4,7 @@
 //! which file each downloaded version came from. A lesson from a dropped file, or from another site on the same origin, has no
 //! such record, and is left alone.
 
-use lessons::assignment::variants::personalize;
+use lessons::assignment::format::variants::personalize;
 use lessons::{Assignment, LessonFolder};
 
 use super::user_lessons::UserLessonContent;
@@ -34,7 +34,7 @@ impl State {
     /// The key of the name of the file that `text` was downloaded from.
     fn source_key(&self, text: &str) -> Key {
         let site = self.page_address.rsplit_once('/').map_or("", |(folder, _)| folder);
-        Key::Source(format!("{:x}", sim::digest::hash_of(format!("{site} {text}").as_str())))
+        Key::Source(format!("{:x}", sim::trace::digest::hash_of(format!("{site} {text}").as_str())))
     }
 
     fn source_of(&self, text: &str) -> Option<&str> {

@@ -4,7 +4,7 @@
 //! of it, so it can be written by hand:
 //! `#2…&present&show=logs&stop=1.2s The leader is cut off&stop=3s The others choose a new one`.
 
-use lessons::lecture::Lecture as LessonLecture;
+use lessons::session::lecture::Lecture as LessonLecture;
 use run::Run;
 use sim::{RunPosition, Time};
 
@@ -52,7 +52,7 @@ impl LectureLinkParams {
     /// # Errors
     /// A message for the user, if the value does not start with a time or there are too many stops.
     pub fn parse_and_add_stop(&mut self, text: &str) -> Result<(), String> {
-        let (at, caption) = run::text_format::split_first_word(text.trim());
+        let (at, caption) = run::format::text_format::split_first_word(text.trim());
         let at: RunPosition = at.parse().map_err(|error| {
             format!("Each “stop=” parameter in a link needs a time followed by a caption: {error}")
         })?;

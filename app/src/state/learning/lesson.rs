@@ -1,12 +1,10 @@
 //! The open lesson: a [`LessonSession`] plus the window's own state, such as the selected answer.
 //! It also records the learner's progress.
 
-use lessons::file::StepAction;
+use lessons::format::file::StepAction;
+use lessons::library::step_references;
 use lessons::session::{AnswerFeedback, Departure, LearnerAnswer};
-use lessons::{
-    Lesson, LessonFolder, LessonHandle, LessonSession, LessonStep, StepPhase, StepPhaseChange,
-    step_references,
-};
+use lessons::{Lesson, LessonFolder, LessonHandle, LessonSession, LessonStep, StepPhase, StepPhaseChange};
 use run::{Playback, Run};
 use sim::{Span, Time};
 
@@ -233,7 +231,7 @@ impl ActiveLesson {
     }
 
     /// The harm of a wrong answer, if its run is the open one.
-    pub(crate) fn shown_harm(&self) -> Option<&'static sim::cases::Harm> {
+    pub(crate) fn shown_harm(&self) -> Option<&'static sim::lab::cases::Harm> {
         self.node_attempt.as_ref().filter(|attempt| attempt.is_harm_shown)?.harm()
     }
 
@@ -246,7 +244,7 @@ impl ActiveLesson {
 
     /// Resumes a lesson from a link or from saved state, and returns it with its run. `reference` is the lesson's name,
     /// optionally followed by `~` and a step ID. `fallback_step_index` is the zero-based step number to use without an ID; see
-    /// [`lessons::step_references`].
+    /// [`lessons::library::step_references`].
     ///
     /// # Errors
     /// A message for the user, if there is no such lesson or the step cannot be reached.

@@ -1,7 +1,7 @@
 //! How an open lesson drives the window: starting and resuming it, pausing for it, and showing the panels that it introduces.
 
 use lessons::StepPhaseChange;
-use lessons::file::StepAction;
+use lessons::format::file::StepAction;
 use sim::ActorId;
 
 use super::lesson::ActiveLesson;
@@ -51,7 +51,7 @@ impl State {
     pub(in crate::state) fn apply_lesson_action(&mut self, action: LessonAction) {
         if let LessonAction::Begin(name) = &action {
             // A jump within the open lesson moves its bookmark, but a visit from elsewhere does not.
-            let (id, _) = lessons::step_references::split_lesson_and_step(name);
+            let (id, _) = lessons::library::step_references::split_lesson_and_step(name);
             let is_jump = self.lesson.as_ref().is_some_and(|open| open.lesson_id() == id);
             self.begin_lesson(name);
             if is_jump {
@@ -107,7 +107,7 @@ impl State {
         if crate::state::storage::deferred::is_lesson_text_missing(name, self.saved.folder.as_ref()) {
             return self.defer_until_downloaded(UiAction::Lesson(LessonAction::Begin(name.to_owned())));
         }
-        let begun = match lessons::step_references::split_lesson_and_step(name) {
+        let begun = match lessons::library::step_references::split_lesson_and_step(name) {
             (_, Some(_)) => self.saved.resume_lesson(name, 0),
             (_, None) => self.saved.reopen_lesson(name),
         };
@@ -271,7 +271,7 @@ impl State {
         let [shows_story, shows_fix, shows_debugger] =
             ["story", "fix", "debugger"].map(|part| step.show.iter().any(|it| it == part));
         self.set_debugger_for_lesson_step(shows_debugger);
-        let fix = ComparisonVariation::Setting(lessons::recordings::FIXED_BUILD.to_owned());
+        let fix = ComparisonVariation::Setting(lessons::library::recordings::FIXED_BUILD.to_owned());
         let is_fix_shown = self.beside.as_ref().is_some_and(|it| *it.difference_from_original() == fix);
         if shows_fix && !is_fix_shown {
             self.apply_comparison_action(ComparisonAction::Compare(fix));

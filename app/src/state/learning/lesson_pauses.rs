@@ -5,7 +5,7 @@
 //! as it does after the solution's nth command, and then the run pauses. The learner can still play and pause at any time.
 
 use lessons::condition::ConditionEventWindow;
-use lessons::file::StepAction;
+use lessons::format::file::StepAction;
 use lessons::{Condition, LessonStep};
 use run::Playback;
 use sim::Time;

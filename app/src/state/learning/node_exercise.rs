@@ -2,7 +2,7 @@
 
 use lessons::exercise::node::NodeSpec;
 use serde::{Deserialize, Serialize};
-use sim::cases::{Case, Harm};
+use sim::lab::cases::{Case, Harm};
 
 /// How many seeds are tried for a case that differs from the current one.
 const MAX_SEEDS_FOR_NEW_CASE: usize = 8;

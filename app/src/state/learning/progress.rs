@@ -3,7 +3,7 @@
 use lessons::{Lesson, LessonHandle, StepPhase};
 use run::Playback;
 use serde::{Deserialize, Serialize};
-use sim::ordered::SortedMap;
+use sim::collections::ordered::SortedMap;
 
 use super::lesson::{self, ActiveLesson};
 use super::node_exercise::NodeScore;

@@ -1,7 +1,7 @@
 //! The shopping lists that lessons for newcomers draw next to the actors: the items that each node has stored, and the response
 //! that the client got for each.
 
-use sim::timeline_data::{OperationOutcome, OperationRecord};
+use sim::trace::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{ActorId, ClusterView, Time};
 
 use crate::state::State;

@@ -1,7 +1,7 @@
 //! What a learner does in a lesson besides working on its run: answering an exercise, reading a note, and opening a proof's runs.
 
 use lessons::exercise::{Exercise, Mistake, Spec, node};
-use lessons::notes::Note;
+use lessons::format::notes::Note;
 use run::Playback;
 use serde::{Deserialize, Serialize};
 

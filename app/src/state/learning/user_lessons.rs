@@ -3,9 +3,9 @@
 
 use std::collections::VecDeque;
 
-use lessons::folder::{COURSE_FILE_NAME, CourseManifest, LessonFile, is_sibling_markdown_name};
+use lessons::library::folder::{COURSE_FILE_NAME, CourseManifest, LessonFile, is_sibling_markdown_name};
 use lessons::{Assignment, CourseFileKind, Lesson, LessonFolder};
-use sim::code::ProgramSource;
+use sim::lab::code::ProgramSource;
 
 use super::lesson::{self, ActiveLesson};
 use crate::state::{AppShellRequest, State};
@@ -231,7 +231,7 @@ impl State {
         let Some(index) = self.linked_file_downloads.iter().position(is_waiting) else { return };
         let mut download = self.linked_file_downloads.remove(index);
         download.remaining_files.pop_front();
-        let text = bytes.and_then(|bytes| lessons::text_decoding::decode_text_file(&bytes));
+        let text = bytes.and_then(|bytes| lessons::format::text_decoding::decode_text_file(&bytes));
         match text.and_then(|text| download.receive_file(name, &text)) {
             Ok(LessonDownloadProgress::AwaitingCourseFile(next)) => {
                 self.linked_file_downloads.push(download);
@@ -345,7 +345,7 @@ mod tests {
     #[test]
     fn a_link_contains_a_lesson_or_names_files_to_download() {
         let mut state = State::at_welcome_screen(SavedState::default());
-        let packed = lessons::link_encoding::encode_text_for_url(&text("A", "n1"));
+        let packed = lessons::format::link_encoding::encode_text_for_url(&text("A", "n1"));
         state.open_link_or_run_text(&format!("#lesson=a.md.2&text={packed}")).unwrap();
         assert_eq!(open(&state), ("a.md", 1));
         let asked = |state: &mut State| {

@@ -1,7 +1,8 @@
 //! The JSON document that `window.potholes.state()` returns: the run, the moment, the selection and the verdicts.
 
-use run::guarantee_status::GuaranteeStatus;
-use run::{LiveVerdict, guarantees};
+use run::LiveVerdict;
+use run::verdict::guarantee_status::GuaranteeStatus;
+use run::verdict::guarantees;
 use serde_json::{Value, json};
 use sim::Lab;
 use sim::names::NameKind;

@@ -14,13 +14,13 @@ const MAX_QUOTED_CHARS: usize = 40;
 
 /// The ID in a lab's address, whether or not there is such a lab.
 pub(crate) fn lab_id_in(link: &str) -> Option<String> {
-    let id = run::link::url_payload(link).split('&').next()?.strip_prefix("lab=")?;
+    let id = run::format::link::url_payload(link).split('&').next()?.strip_prefix("lab=")?;
     Some(percent_decode(id).to_lowercase())
 }
 
 /// A message for `link`, which opens nothing. Returns `None` if it is empty or begins as an encoded run does, with a digit.
 pub(in crate::state) fn describe_unknown_address(link: &str) -> Option<String> {
-    let address = run::link::url_payload(link).split('&').next()?;
+    let address = run::format::link::url_payload(link).split('&').next()?;
     address.starts_with(char::is_alphabetic).then(|| {
         let advice = advice_for(address, "Check that you copied all of it");
         format!("There is nothing at the address “#{address:.MAX_QUOTED_CHARS$}”. {advice}")
@@ -43,7 +43,7 @@ fn find_lab(id: &str) -> Result<&'static dyn Lab, String> {
 impl State {
     /// Says that the lesson which `linked` names does not exist, if that is so. A file may still be on the server.
     pub(in crate::state) fn describe_missing_lesson(&self, linked: &ParsedLinkParams) -> Option<String> {
-        let (id, _) = lessons::step_references::split_lesson_and_step(&linked.lesson.as_ref()?.0);
+        let (id, _) = lessons::library::step_references::split_lesson_and_step(&linked.lesson.as_ref()?.0);
         let is_saved = self.saved.folder.as_ref().is_some_and(|folder| folder.find_file(id).is_some());
         let exists = linked.text.is_some() || id.ends_with(".md") || is_saved || lessons::lesson_exists(id);
         (!exists).then(|| {

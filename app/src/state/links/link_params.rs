@@ -19,7 +19,7 @@
 //! ignored, because they may come from a later version.
 
 use lessons::Assignment;
-use lessons::link_encoding::{decode_text_from_url, encode_text_for_url};
+use lessons::format::link_encoding::{decode_text_from_url, encode_text_for_url};
 
 use crate::state::learning::lecture::LectureLinkParams;
 use crate::state::problems::assignment::ActiveAssignment;
@@ -76,12 +76,12 @@ impl ParsedLinkParams {
         shown || self.assignment.is_some() || self.file.is_some() || self.wrong.is_some()
     }
 
-    /// Parses a link, which may be a whole URL or just the part that [`run::link::url_payload`] extracts. Unknown parameters are
+    /// Parses a link, which may be a whole URL or just the part that [`run::format::link::url_payload`] extracts. Unknown parameters are
     /// ignored.
     pub fn parse(link: &str) -> ParsedLinkParams {
         let mut linked = ParsedLinkParams::default();
         let mut step = None;
-        for word in run::link::url_payload(link).split('&') {
+        for word in run::format::link::url_payload(link).split('&') {
             match word.split_once('=').unwrap_or((word, "")) {
                 ("embed", _) => linked.stage = WindowLayoutMode::Embedded,
                 ("present", _) => linked.stage = WindowLayoutMode::Presentation,
@@ -112,13 +112,13 @@ impl ParsedLinkParams {
             }
         }
         if let (Some((name, _)), Some(step)) = (&mut linked.lesson, step) {
-            *name = lessons::step_references::format_step_reference(name, &step);
+            *name = lessons::library::step_references::format_step_reference(name, &step);
         }
         if linked.lecture.is_any_param_set() && linked.stage == WindowLayoutMode::AllPanels {
             linked.stage = WindowLayoutMode::Presentation;
         }
-        linked.file = lessons::assignment::link::file_name(link);
-        match lessons::assignment::link::read(link) {
+        linked.file = lessons::assignment::format::link::file_name(link);
+        match lessons::assignment::format::link::read(link) {
             Ok(assignment) => linked.assignment = assignment,
             Err(error) => linked.wrong = Some(error.to_string()),
         }

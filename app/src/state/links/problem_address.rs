@@ -28,7 +28,7 @@ impl ProblemAddress {
     }
 
     pub fn parse(link: &str) -> Option<Self> {
-        match run::link::url_payload(link).split('&').next()?.split_once('=')? {
+        match run::format::link::url_payload(link).split('&').next()?.split_once('=')? {
             ("problem", id) => Some(Self::BuiltIn(percent_decode(id))),
             ("stage", id) => Some(Self::Stage(percent_decode(id))),
             ("resume", name) => Some(Self::Saved(percent_decode(name))),
@@ -51,15 +51,15 @@ impl State {
             ProblemAddress::BuiltIn(id) => practice::find(id)
                 .map(|it| it.assignment.clone())
                 .ok_or_else(|| format!("There is no problem called “{id}”. Choose one under “Practice”")),
-            ProblemAddress::Stage(id) => lessons::project::find(id)
+            ProblemAddress::Stage(id) => lessons::library::project::find(id)
                 .and_then(project::assignment_of)
                 .cloned()
                 .ok_or_else(|| format!("There is no stage called “{id}”. Choose one under “Project”")),
             ProblemAddress::Saved(name) => {
                 let link = self.saved.text_of(&Key::AssignmentLink(name.clone()));
-                link.and_then(|link| lessons::assignment::link::read(link).ok().flatten()).ok_or_else(|| {
-                    format!("“{name}” is not saved in this browser. Open your teacher's link instead")
-                })
+                link.and_then(|link| lessons::assignment::format::link::read(link).ok().flatten()).ok_or_else(
+                    || format!("“{name}” is not saved in this browser. Open your teacher's link instead"),
+                )
             }
         };
         self.open_assignment(assignment?);

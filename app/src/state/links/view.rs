@@ -2,7 +2,7 @@
 //!
 //! `web/manual/lectures.md` lists the options. Each is optional, and versions that do not know one ignore it.
 
-use lessons::assignment::unmet;
+use lessons::assignment::judge::unmet;
 use run::debug::Position;
 use sim::{ActorId, EventId, MessageId, OperationId, RunPosition, Time};
 
@@ -137,7 +137,8 @@ impl View {
     pub fn parse(link: &str) -> (Self, Vec<&str>) {
         let mut view = Self::default();
         let mut invalid = Vec::new();
-        for (key, text) in run::link::url_payload(link).split('&').filter_map(|option| option.split_once('='))
+        for (key, text) in
+            run::format::link::url_payload(link).split('&').filter_map(|option| option.split_once('='))
         {
             if view.set(key, &percent_decode(text)).is_none() {
                 invalid.push(key);
@@ -357,7 +358,7 @@ mod tests {
             &view=charts&charts=latency&pov=n2&select=n1%2Cn3&card=off&why=40&panel=requests&range=1.9s-2.6s&picture=2\
             &debug=52.7&answer=settings&values=disk&panes=code%2Cdiagram&watch=self.term&watch=len%28self.log%29&require=x";
         let pasted = format!("See https://example.org/#lesson=undoing.1{options}, please");
-        let link = run::pasted_link::extract_link(&pasted).unwrap();
+        let link = run::format::pasted_link::extract_link(&pasted).unwrap();
 
         let (view, invalid) = View::parse(&link);
         assert_eq!((view.to_options().as_str(), invalid.len()), (options, 0));

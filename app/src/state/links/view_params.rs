@@ -152,7 +152,7 @@ impl State {
         }
         invalid.into_iter().for_each(|key| self.report_invalid_option(key));
 
-        self.show_linked_summary(&view, !run::link::encoded_run_without_options(link).is_empty());
+        self.show_linked_summary(&view, !run::format::link::encoded_run_without_options(link).is_empty());
         match view.exploring {
             Some(Exploring::Playing) => self.start_exploring(),
             Some(Exploring::Paused) => self.narration.things_to_try = Some(Default::default()),
@@ -168,7 +168,7 @@ impl State {
             self.show_debugger_view(view.debugger.as_ref());
         }
         if view.requirement.as_deref().is_some_and(|line| self.require(line).is_none()) {
-            self.report_invalid_option(lessons::assignment::unmet::LINK_KEY);
+            self.report_invalid_option(lessons::assignment::judge::unmet::LINK_KEY);
         }
         if let Some(time) = view.played {
             self.play_ahead_to(time);

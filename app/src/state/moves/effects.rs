@@ -1,10 +1,10 @@
 //! Says what a move does: the values that change on the cards, and a few sentences for the line below them and for screen readers.
 
 use run::moves::{Field, Message, Move, Preview};
-use run::scene::BoardSpec;
+use run::pictures::scene::BoardSpec;
 use run::{Playback, PlaybackProgress};
 use sim::kit::{capitalized, join_as_prose_list};
-use sim::timeline_data::RoleCategory;
+use sim::trace::timeline_data::RoleCategory;
 
 use super::table::{describe_outcome, is_named, one_line, status_of, value_of};
 use crate::action::moves::{Card, Change, Effects, SentMessage, Status, Table};

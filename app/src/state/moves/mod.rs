@@ -4,10 +4,10 @@ mod effects;
 mod requests;
 mod table;
 
-use run::diagram::DiagramSpec;
 use run::moves::{Board, Granularity, ModeCommand, Move, MoveKind, PlayedMove, Preview};
-use run::scene::{BoardSpec, Figure, FigureContent, Scene};
-use sim::ordered::{SortedMap, SortedSet};
+use run::pictures::diagram::DiagramSpec;
+use run::pictures::scene::{BoardSpec, Figure, FigureContent, Scene};
+use sim::collections::ordered::{SortedMap, SortedSet};
 use sim::view::ActorStatus;
 use sim::{ActorId, Command, EventId, RunPosition};
 
@@ -117,7 +117,7 @@ impl State {
         let played = self.playback.played_moves();
         let given = self.assignment.as_ref().and_then(|open| open.definition().given.as_ref());
         let given = given.map_or(0, |given| {
-            sim::moves::with_mode(&given.run.commands).filter(|(_, is_move)| *is_move).count()
+            sim::command::moves::with_mode(&given.run.commands).filter(|(_, is_move)| *is_move).count()
         });
         let before_step = played.partition_point(|played| played.event < inputs.spec.since);
         played.get(given.max(before_step)..).unwrap_or_default()

@@ -1,11 +1,11 @@
 //! Turns the run's board into the cards that the learner sees, with only what the lesson or the puzzle allows.
 
 use run::Playback;
+use run::explain::responses::{Response, last_response};
 use run::moves::{ActorCard, ActorState, Board, Field, InboxMessage, Message, Move, MoveKind};
-use run::responses::{Response, last_response};
-use run::scene::BoardSpec;
+use run::pictures::scene::BoardSpec;
 use sim::ActorId;
-use sim::timeline_data::{OperationOutcome, RoleCategory, TimelineActorState};
+use sim::trace::timeline_data::{OperationOutcome, RoleCategory, TimelineActorState};
 use sim::view::ActorStatus;
 
 use super::requests::{self, Example};

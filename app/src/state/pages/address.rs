@@ -78,7 +78,7 @@ impl Page {
 
     /// The page that `link` leads to, if any. As in other links, unknown options are ignored.
     pub fn from_link(link: &str) -> Option<Self> {
-        let address = run::link::url_payload(link).split('&').next()?;
+        let address = run::format::link::url_payload(link).split('&').next()?;
         if let Some(week) = address.strip_prefix("week=") {
             let week = week.parse().ok().filter(|week| (1..=WEEK_COUNT).contains(week));
             return Some(Self::Lessons(week.map_or(LessonSection::Core, LessonSection::Week)));
@@ -176,7 +176,7 @@ mod tests {
         }
 
         let title = |state: &State| state.assignment.as_ref().unwrap().definition().title.clone();
-        let stage = lessons::project::find("shards").unwrap();
+        let stage = lessons::library::project::find("shards").unwrap();
         for link in ["stage=7", "stage=shards"] {
             assert_eq!(opened(link).assignment.unwrap().stage(), Some(stage), "{link}");
         }

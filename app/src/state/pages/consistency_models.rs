@@ -35,7 +35,7 @@ impl ModelStatusSource {
                 | "log"
                 | "mutex"
         ) {
-            let recorded = run::history::export_history_until(playback.trace(), model, until_event);
+            let recorded = run::format::history::export_history_until(playback.trace(), model, until_event);
             let judged = recorded.map_err(|error| error.to_string()).and_then(IncrementalHistoryCheck::new);
             if let Ok(judged) = judged {
                 return ModelStatusSource::FromHistoryCheck(Box::new(judged));

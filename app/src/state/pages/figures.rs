@@ -3,7 +3,7 @@
 //! Results are cached until the app closes, so returning to a figure shows it at once. Nothing here is part of a run.
 
 use run::Run;
-use run::figure::{FigurePlan, FigurePlanError, SimulatedCurve, suggested_sweep_values};
+use run::pictures::figure::{FigurePlan, FigurePlanError, SimulatedCurve, suggested_sweep_values};
 use sim::Lab;
 use sim::figure::{Figure, FigureReproductionMethod, Statistic};
 

@@ -13,7 +13,8 @@
 
 use std::borrow::Cow;
 
-use run::{Playback, Run, guarantees};
+use run::verdict::guarantees;
+use run::{Playback, Run};
 use sim::{RunPosition, Span, Time};
 
 use crate::action::ExtraPictureId;
@@ -240,8 +241,8 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use run::failure_search::{SearchGoal, run_until_violation};
     use run::report::RunExecution;
+    use run::search::failure_search::{SearchGoal, run_until_violation};
     use sim::Parameters;
 
     /// Whether the run satisfies a bound such as `elections > 10`.

@@ -289,7 +289,7 @@ mod tests {
     use crate::state::storage::saved_state::SavedState;
     use run::Playback;
     use sim::ActorId;
-    use sim::timeline_data::MessageOutcome;
+    use sim::trace::timeline_data::MessageOutcome;
 
     const STALE: &str = "{:process 0, :type :invoke, :f :write, :value 3, :time 1000000000}
         {:process 0, :type :ok, :f :write, :value 3, :time 1200000000}

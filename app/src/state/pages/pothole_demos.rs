@@ -5,7 +5,7 @@
 
 use std::sync::LazyLock;
 
-use run::failure_search::relevant_potholes;
+use run::search::failure_search::relevant_potholes;
 use run::{ParsedRun, Run};
 use sim::lab::Pothole;
 use sim::{Command, Lab};
@@ -86,7 +86,7 @@ mod tests {
     use super::*;
     use crate::action::{self, UiAction};
     use crate::state::storage::saved_state::SavedState;
-    use run::failure_search::{SearchGoal, run_until_violation};
+    use run::search::failure_search::{SearchGoal, run_until_violation};
     use run::{PlaybackProgress, ViolationCause};
 
     #[test]

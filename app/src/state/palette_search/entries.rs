@@ -1,7 +1,7 @@
 //! Builds the search entries: commands, gallery failures, lessons, labs, actors, glossary terms and settings.
 
 use glossary::Term;
-use run::guarantees;
+use run::verdict::guarantees;
 use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::InvariantMode;
 use sim::names::{DisplayNames, NameKind};
@@ -130,7 +130,7 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
             problem.practice.minutes.unwrap_or_default()
         ))
     }));
-    entries.extend(lessons::project::STAGES.iter().map(|stage| {
+    entries.extend(lessons::library::project::STAGES.iter().map(|stage| {
         let open = crate::state::problems::project::open_stage_action(stage);
         let entry = SearchEntry::new(SearchEntryKind::Lesson, stage.title, vec![open]);
         SearchEntry { also: "project", ..entry }.with_description(stage.summary)
@@ -212,12 +212,11 @@ fn lesson_entry(lesson: &'static lessons::Lesson) -> SearchEntry {
 /// The entries for a lesson's notes and proofs, which are found by their titles and their bold terms.
 fn note_entries(lesson: &'static lessons::Lesson) -> impl Iterator<Item = SearchEntry> {
     lesson.notes().map(move |(_, note)| {
-        let open = UiAction::Lesson(LessonAction::Begin(lessons::step_references::format_step_reference(
-            &lesson.id,
-            note.id(),
-        )));
+        let open = UiAction::Lesson(LessonAction::Begin(
+            lessons::library::step_references::format_step_reference(&lesson.id, note.id()),
+        ));
         let terms = note.blocks.iter().flat_map(|block| &block.text.pieces).filter_map(|piece| match piece {
-            lessons::prose::ProseSpan::Strong(term) => Some(term.as_str()),
+            lessons::format::prose::ProseSpan::Strong(term) => Some(term.as_str()),
             _ => None,
         });
         let description = std::iter::once(lesson.title.as_str()).chain(terms).collect::<Vec<_>>().join(" · ");

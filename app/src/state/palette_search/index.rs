@@ -200,8 +200,10 @@ pub(super) fn matches_initials(query_letters: &str, label: &str) -> bool {
 }
 
 fn looks_like_a_link(text: &str) -> bool {
-    let holds_a_link =
-        || run::pasted_link::extract_link(text) != Err(run::pasted_link::ExtractLinkError::NoLinkFound);
+    let holds_a_link = || {
+        run::format::pasted_link::extract_link(text)
+            != Err(run::format::pasted_link::ExtractLinkError::NoLinkFound)
+    };
     let is_a_run =
         text.strip_prefix("potholes ").is_some_and(|rest| rest.starts_with(|c: char| c.is_ascii_digit()));
     ["#", "http://", "https://"].iter().any(|start| text.starts_with(start)) || is_a_run || holds_a_link()

@@ -4,8 +4,8 @@
 
 use lessons::Assignment;
 use lessons::assignment::Grader;
-use lessons::assignment::scheme::{MESSAGES_FIGURE, Scheme};
-use lessons::assignment::variants::personalize;
+use lessons::assignment::format::scheme::{MESSAGES_FIGURE, Scheme};
+use lessons::assignment::format::variants::personalize;
 use lessons::exercise::Exercise;
 use run::{Playback, Run};
 use sim::{ProgramSource, RunPosition};
@@ -132,7 +132,7 @@ impl ActiveAssignment {
     pub(crate) fn link_param_for(&self, student: &str, answers: &[String]) -> String {
         format!(
             "assignment={}",
-            lessons::link_encoding::encode_text_for_url(&personalize(
+            lessons::format::link_encoding::encode_text_for_url(&personalize(
                 &self.definition.text,
                 student,
                 answers
@@ -142,7 +142,10 @@ impl ActiveAssignment {
 
     /// Whether the starting run waits for the learner's moves.
     pub(crate) fn takes_moves(&self) -> bool {
-        self.definition.given.as_ref().is_some_and(|given| sim::moves::ends_in_mode(&given.run.commands))
+        self.definition
+            .given
+            .as_ref()
+            .is_some_and(|given| sim::command::moves::ends_in_mode(&given.run.commands))
     }
 
     /// Whether its title takes the place of the lab's in the top bar.

@@ -1,13 +1,13 @@
 //! A learner's attempt at a problem that scenarios judge: a design brief, or an incident with its choice of remedies.
 
 use lessons::Assignment;
-use lessons::assignment::design_test::DesignTest;
-use lessons::assignment::incident::DiagnosisVerdict;
-use lessons::assignment::scheme::Scheme;
+use lessons::assignment::format::incident::DiagnosisVerdict;
+use lessons::assignment::format::scheme::Scheme;
+use lessons::assignment::judge::design_test::DesignTest;
 use run::Run;
 use serde::{Deserialize, Serialize};
+use sim::lab::parameter::ParameterError;
 use sim::names::NameKind;
-use sim::parameter::ParameterError;
 
 use super::investigation::{Investigation, InvestigationChoices};
 use super::record::digest;

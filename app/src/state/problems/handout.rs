@@ -1,6 +1,6 @@
 //! Divides an assignment's Markdown into blocks: headings, paragraphs, lists, quotations, tables and code.
 
-use lessons::prose::{Paragraph, ProseSpan};
+use lessons::format::prose::{Paragraph, ProseSpan};
 
 #[derive(Debug, PartialEq)]
 pub(crate) enum Block {

@@ -3,7 +3,7 @@
 //! The incident's run is never the window's open run until the cause is known, so no other panel, link or search can reveal it.
 
 use lessons::Assignment;
-use lessons::assignment::incident::{DiagnosisVerdict, Incident};
+use lessons::assignment::format::incident::{DiagnosisVerdict, Incident};
 use lessons::assignment::observations::{LogLine, NodeReport, Observations};
 use serde::{Deserialize, Serialize};
 use sim::{RunPosition, Time, TimedCommand};

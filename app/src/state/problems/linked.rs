@@ -1,7 +1,7 @@
 //! Decides whether an assignment's link brings work that is not the learner's, and leaves or adopts that work.
 
 use lessons::Assignment;
-use lessons::assignment::variants::{normalize_id, personalize, without_student};
+use lessons::assignment::format::variants::{normalize_id, personalize, without_student};
 use run::Run;
 
 use super::assignment::ActiveAssignment;

@@ -6,8 +6,8 @@
 use std::sync::OnceLock;
 
 use lessons::Assignment;
-use lessons::assignment::practice::{Practice, built_in_problems};
-use lessons::assignment::scheme::Scheme;
+use lessons::assignment::format::practice::{Practice, built_in_problems};
+use lessons::assignment::format::scheme::Scheme;
 use run::Run;
 use sim::Command;
 
@@ -86,7 +86,10 @@ impl Problem {
     }
 
     fn takes_moves(&self) -> bool {
-        self.assignment.given.as_ref().is_some_and(|given| sim::moves::ends_in_mode(&given.run.commands))
+        self.assignment
+            .given
+            .as_ref()
+            .is_some_and(|given| sim::command::moves::ends_in_mode(&given.run.commands))
     }
 
     pub fn open_action(&self) -> UiAction {
@@ -184,7 +187,7 @@ mod tests {
     use crate::state::State;
     use lessons::assignment::Grader;
     use lessons::assignment::audit::{DesignRole, check_designs, check_solvable};
-    use lessons::assignment::practice::built_in_text;
+    use lessons::assignment::format::practice::built_in_text;
     use sim::{RunPosition, Span};
     use testkit::{every_nth_unless_deep, pick_by_test_depth};
 
@@ -295,7 +298,7 @@ mod tests {
             let text = built_in_text(id).unwrap();
             let traps = Vec::from_iter(text.split("\nfeedback:").skip(1).map(|it| it.contains("\ntrap:")));
             assert!(!traps.is_empty() && !traps.contains(&false), "{name} needs feedback, each with a trap");
-            assert_eq!(lessons::assignment::feedback::check(assignment, text), [], "{name}");
+            assert_eq!(lessons::assignment::format::feedback::check(assignment, text), [], "{name}");
         }
     }
 

@@ -5,8 +5,8 @@
 use std::sync::OnceLock;
 
 use lessons::Assignment;
-use lessons::project::{STAGES, Stage};
-use sim::code::files::{self, FilesError, ProgramFile};
+use lessons::library::project::{STAGES, Stage};
+use sim::lab::code::files::{self, FilesError, ProgramFile};
 
 use super::assignment::ActiveAssignment;
 use crate::action::UiAction;
@@ -164,7 +164,7 @@ mod tests {
     use crate::action::WorkAction;
 
     fn open(state: &mut State, id: &str) -> &'static Stage {
-        let stage = lessons::project::find(id).unwrap();
+        let stage = lessons::library::project::find(id).unwrap();
         state.apply_action(open_stage_action(stage));
         assert_eq!(state.assignment.as_ref().and_then(ActiveAssignment::stage), Some(stage));
         stage

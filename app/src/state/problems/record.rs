@@ -31,7 +31,7 @@ impl Fact {
 }
 
 pub(super) fn digest(value: &impl Serialize) -> String {
-    format!("{:x}", sim::digest::hash_of(value))
+    format!("{:x}", sim::trace::digest::hash_of(value))
 }
 
 impl SavedState {

@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 
 use lessons::Assignment;
-use lessons::assignment::named_tests::NamedTest;
-use lessons::assignment::test_result::{TestOutcome, TestResult};
+use lessons::assignment::format::named_tests::NamedTest;
+use lessons::assignment::judge::test_result::{TestOutcome, TestResult};
 use run::Run;
 use serde::{Deserialize, Serialize};
 use sim::ProgramSource;

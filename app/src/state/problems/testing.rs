@@ -1,6 +1,6 @@
 //! Runs the open assignment's named tests on the program in the editor, saves their results and opens their failures.
 
-use lessons::assignment::test_result::{TestFailure, TestResult};
+use lessons::assignment::judge::test_result::{TestFailure, TestResult};
 use sim::ProgramSource;
 
 use super::assignment::ActiveAssignment;

@@ -5,7 +5,7 @@
 //! [`Fact::Pass`], and is graded again otherwise.
 
 use lessons::Assignment;
-use lessons::assignment::variants::{normalize_id, personalize};
+use lessons::assignment::format::variants::{normalize_id, personalize};
 use run::{ParsedRun, Playback, Run};
 use serde::{Deserialize, Serialize};
 use sim::RunPosition;

@@ -3,9 +3,9 @@
 //! The run on screen is often a shrunken failure, with fewer nodes and no load. A challenge therefore never searches from that
 //! run. It sets the judge its own task, to which it adds the failures found so far.
 
-use lessons::assignment::task::Task;
+use lessons::assignment::judge::task::Task;
 use run::Run;
-use run::failure_search::SearchBudget;
+use run::search::failure_search::SearchBudget;
 
 use crate::state::State;
 
@@ -102,14 +102,14 @@ impl State {
 #[cfg(test)]
 mod tests {
     use lessons::{Assignment, StepPhase};
-    use run::failure_search::SearchGoal;
+    use run::search::failure_search::SearchGoal;
     use sim::{RunPosition, Time};
 
     use super::*;
     use crate::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
     use crate::state::learning::lesson::ActiveLesson;
     use crate::state::storage::saved_state::SavedState;
-    use lessons::assignment::practice::built_in_text;
+    use lessons::assignment::format::practice::built_in_text;
 
     /// The window at the challenge step of a lesson.
     fn at_challenge(lesson: &str) -> State {

@@ -2,8 +2,8 @@
 //! is opened again.
 
 use run::Run;
-use sim::code::files::{self, Location};
-use sim::code::{Language, ProgramError, ProgramSource};
+use sim::lab::code::files::{self, Location};
+use sim::lab::code::{Language, ProgramError, ProgramSource};
 use sim::{Lab, RunPosition, Time};
 
 use super::language::language_setting;
@@ -145,8 +145,8 @@ impl State {
         }
 
         // For a learner who is the network, playing would make moves.
-        let is_network =
-            self.playback.is_taking_moves() || sim::moves::ends_in_mode(&self.playback.run().commands);
+        let is_network = self.playback.is_taking_moves()
+            || sim::command::moves::ends_in_mode(&self.playback.run().commands);
         let is_early = self.playback.shown_moment().at < PROGRAM_LOAD_AUTOPLAY_CUTOFF;
         if let Some(until) = searched_until.filter(|_| self.lesson.is_none()) {
             self.look_for_failure(until);

@@ -2,15 +2,16 @@
 //!
 //! A draft need not compile. Drafts are stored in `SavedState::programs`, so they are merged between tabs and recovered from damaged
 //! storage in the same way as a lab's program. A stage of a challenge starts from the draft of the stage before it
-//! ([`lessons::staged_challenges`]), and never writes to that draft.
+//! ([`lessons::session::staged_challenges`]), and never writes to that draft.
 //!
 //! The editor shows the draft while the nodes run a program that it descends from, so Back, Forward, Undo and a reload all keep it
 //! in view. Any other program, such as a solution, is shown in its place. Editing that one backs the draft up. A program from a
 //! link has a draft of its own (`linked_work`).
 
-use lessons::assignment::variants::normalize_id;
-use lessons::{StepPhase, editions};
-use sim::code::{Language, ProgramSource, files};
+use lessons::StepPhase;
+use lessons::assignment::format::variants::normalize_id;
+use lessons::library::editions;
+use sim::lab::code::{Language, ProgramSource, files};
 
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
@@ -53,7 +54,7 @@ fn edited_copy_id(id: &str) -> String {
 }
 
 pub(super) fn program_digest(text: &str) -> String {
-    format!("{:x}", sim::digest::hash_of(text))
+    format!("{:x}", sim::trace::digest::hash_of(text))
 }
 
 impl SavedState {

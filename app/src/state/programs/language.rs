@@ -2,9 +2,9 @@
 //!
 //! The choices are stored in `SavedState::programs`, so that they are merged between tabs together with the drafts.
 
-use lessons::{editions, step_references};
+use lessons::library::{editions, step_references};
 use run::Playback;
-use sim::code::Language;
+use sim::lab::code::Language;
 
 use super::drafts::step_draft_id;
 use crate::state::State;

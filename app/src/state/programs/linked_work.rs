@@ -4,9 +4,9 @@
 //! assignment, that lasts until they leave the work or adopt it. Elsewhere it follows the running program, so Undo, another branch
 //! or a restarted step can bring back their own.
 
-use lessons::editions;
+use lessons::library::editions;
 use serde::{Deserialize, Serialize};
-use sim::code::{Language, ProgramSource};
+use sim::lab::code::{Language, ProgramSource};
 
 use super::drafts::program_digest;
 use crate::state::State;
@@ -130,7 +130,7 @@ impl State {
 
     /// Returns to the learner's draft if the app has just started at the address at which they last edited it.
     pub(in crate::state) fn resume_draft_at_address(&mut self, link: &str) {
-        let address = program_digest(run::link::url_payload(link));
+        let address = program_digest(run::format::link::url_payload(link));
         if self.is_work_from_link()
             && self.saved.text_of(&Key::DraftAddress(self.own_draft_id())) == Some(address.as_str())
         {

@@ -1,7 +1,7 @@
 //! Opens program files that were dropped on the window or saved in another editor. The draft that they replace is backed up.
 
-use sim::code::files::{self, FilesError, ProgramFile};
-use sim::code::{Language, ProgramSource};
+use sim::lab::code::files::{self, FilesError, ProgramFile};
+use sim::lab::code::{Language, ProgramSource};
 
 use super::outside_file::{decode, is_tool_file};
 use super::zip::ZippedProgram;
@@ -147,7 +147,7 @@ impl State {
 
 #[cfg(test)]
 mod tests {
-    use sim::code::MAX_PROGRAM_BYTES;
+    use sim::lab::code::MAX_PROGRAM_BYTES;
 
     use super::*;
     use crate::state::storage::saved_state::SavedState;

@@ -1,7 +1,7 @@
 //! The rules for one file of a learner's folder, whether it was dropped or is in a zip file.
 
-use sim::code::MAX_PROGRAM_BYTES;
-use sim::code::files::ProgramFile;
+use sim::lab::code::MAX_PROGRAM_BYTES;
+use sim::lab::code::files::ProgramFile;
 
 /// Whether a file in a learner's folder belongs to their tests or tools, and never to the program.
 pub(super) fn is_tool_file(name: &str) -> bool {
@@ -17,7 +17,7 @@ pub(super) fn decode(name: &str, bytes: &[u8]) -> Result<ProgramFile, String> {
             MAX_PROGRAM_BYTES / 1024
         ));
     }
-    let text =
-        lessons::text_decoding::decode_program_file(bytes).map_err(|error| format!("{name}: {error}"))?;
+    let text = lessons::format::text_decoding::decode_program_file(bytes)
+        .map_err(|error| format!("{name}: {error}"))?;
     Ok(ProgramFile::new(name, &text))
 }

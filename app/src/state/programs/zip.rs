@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::error::Error;
 
 use lessons::Assignment;
-use lessons::text_decoding::decode_text_file;
+use lessons::format::text_decoding::decode_text_file;
 use rawzip::{CompressionMethod, ZipArchive, ZipSliceArchive, ZipSliceEntry, crc32};
-use sim::code::MAX_PROGRAM_BYTES;
-use sim::code::files::{self, FileSpan, FilesError, ProgramFile};
+use sim::lab::code::MAX_PROGRAM_BYTES;
+use sim::lab::code::files::{self, FileSpan, FilesError, ProgramFile};
 
 use super::outside_file::{decode, is_tool_file};
 

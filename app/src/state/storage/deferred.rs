@@ -31,7 +31,7 @@ pub(in crate::state) struct ActionAwaitingDownload {
 /// Whether `name` is a built-in lesson whose text the web app has not downloaded yet. It is false if `user_folder` has a file of
 /// that name, because that file overrides the built-in lesson.
 pub fn is_lesson_text_missing(name: &str, user_folder: Option<&LessonFolder>) -> bool {
-    let (name, _) = lessons::step_references::split_lesson_and_step(name);
+    let (name, _) = lessons::library::step_references::split_lesson_and_step(name);
     !downloads::are_downloaded_texts_ready()
         && name != WELCOME_LESSON_ID
         && lessons::lesson_exists(name)
@@ -43,13 +43,13 @@ pub fn is_linked_lesson_awaiting_download(link: &str) -> bool {
     if downloads::are_downloaded_texts_ready() {
         return false;
     }
-    let repaired = run::pasted_link::extract_link(link);
+    let repaired = run::format::pasted_link::extract_link(link);
     let linked = ParsedLinkParams::parse(repaired.as_deref().unwrap_or(link));
     linked.text.is_none() && linked.lesson.is_some_and(|(name, _)| is_lesson_text_missing(&name, None))
 }
 
 fn is_first_lesson(name: &str) -> bool {
-    lessons::step_references::split_lesson_and_step(name).0 == WELCOME_LESSON_ID
+    lessons::library::step_references::split_lesson_and_step(name).0 == WELCOME_LESSON_ID
 }
 
 /// Whether `link` may need a lesson or a lab that the web app has not downloaded yet. Any run outside the first lesson counts,
@@ -58,7 +58,7 @@ pub(crate) fn is_link_awaiting_download(link: &str) -> bool {
     if downloads::are_downloaded_texts_ready() {
         return false;
     }
-    let repaired = run::pasted_link::extract_link(link);
+    let repaired = run::format::pasted_link::extract_link(link);
     let linked = ParsedLinkParams::parse(repaired.as_deref().unwrap_or(link));
     linked.lesson.map_or(linked.run.is_some(), |(name, _)| !is_first_lesson(&name))
         || linked.text.is_some()

@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use sim::code::Language;
+use sim::lab::code::Language;
 
 use super::saved_state::{SavedState, SavedUserProgram};
 

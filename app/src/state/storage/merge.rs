@@ -12,7 +12,7 @@
 //!
 //! A lab's latest program counts as a choice, because every program that runs is saved as a draft too.
 
-use sim::ordered::SortedMap;
+use sim::collections::ordered::SortedMap;
 
 use super::keys::{CopyKind, Key};
 use super::saved_state::{PanelLayout, Preferences, SavedState, SavedUserProgram};

@@ -3,7 +3,7 @@
 //! Loading one adds to what is already there, and never discards work.
 
 use serde::{Deserialize, Serialize};
-use sim::ordered::SortedMap;
+use sim::collections::ordered::SortedMap;
 
 use super::keys::{CopyKind, Key};
 use super::saved_state::{
@@ -49,7 +49,7 @@ impl ProgressFile {
             format!("{cause}. Use “Save progress to a file” again, and copy that file without editing it")
         };
         let refuse = |cause: String| resembles_progress_file(name, bytes).then(|| Err(advise(cause)));
-        let text = match lessons::text_decoding::decode_text_file(bytes) {
+        let text = match lessons::format::text_decoding::decode_text_file(bytes) {
             Ok(text) => text,
             Err(cause) => return refuse(cause),
         };

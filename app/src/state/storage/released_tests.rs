@@ -1,6 +1,6 @@
 //! Work that the desktop app of an earlier release saved opens whole.
 
-use sim::code::files;
+use sim::lab::code::files;
 
 use super::keys::Key;
 use super::saved_state::SavedState;
@@ -54,7 +54,7 @@ fn every_released_key_is_known_and_is_saved_unchanged() {
 
 #[test]
 fn a_solved_stage_keeps_its_program_and_its_results_are_out_of_date() {
-    let stage = lessons::project::find("exactly-once").unwrap();
+    let stage = lessons::library::project::find("exactly-once").unwrap();
     for (name, link) in [(WITH_STAGE, None), (WITH_REPAIR, Some("#stage=exactly-once"))] {
         let state = restart(saved(name), link);
         assert_eq!(state.saved.stage_progress(stage), StageProgress::Done);

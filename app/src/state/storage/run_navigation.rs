@@ -149,7 +149,7 @@ impl State {
         if has_restored_run
             && !is_outdated
             && !is_untouched
-            && self.saved.address.as_deref() == Some(run::link::url_payload(link))
+            && self.saved.address.as_deref() == Some(run::format::link::url_payload(link))
         {
             // The saved state may have commands and answers that had not reached the address yet, so keep those.
             let restored = self.assignment.take();

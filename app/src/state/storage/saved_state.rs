@@ -3,7 +3,7 @@
 //! It is stored as one JSON document. A document that cannot be read is kept as a backup and never stops the app from starting.
 
 use sim::Lab;
-use sim::ordered::{SortedMap, SortedSet};
+use sim::collections::ordered::{SortedMap, SortedSet};
 
 use eframe::egui::ThemePreference;
 use serde::{Deserialize, Serialize};

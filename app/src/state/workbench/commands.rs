@@ -187,7 +187,7 @@ impl State {
                 self.playback.set_chaos(chaos);
                 self.playback.seek(shown);
             }
-            RunEdit::Length(text) => match run::text_format::parse_run_length(&text) {
+            RunEdit::Length(text) => match run::format::text_format::parse_run_length(&text) {
                 Ok(end) => self.playback.set_end_time(end),
                 Err(error) => return self.toasts.show_message(error.to_string()),
             },

@@ -2,7 +2,7 @@
 //! no time to send it a request.
 
 use run::Playback;
-use sim::timeline_data::RoleCategory;
+use sim::trace::timeline_data::RoleCategory;
 use sim::{ActorId, Command, Span};
 
 use super::faults;

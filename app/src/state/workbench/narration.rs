@@ -3,8 +3,8 @@
 use run::Playback;
 use sim::EventId;
 use sim::names::NameKind;
-use sim::timeline_data::ExecutedCommand;
 use sim::trace::EventKind;
+use sim::trace::timeline_data::ExecutedCommand;
 
 use crate::state::State;
 use crate::state::failures::run_summary::RunSummaryState;

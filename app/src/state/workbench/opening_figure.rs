@@ -3,7 +3,7 @@
 //! The figure of a lab (`catalog::opening`) or a puzzle is only a default. It gives way to a panel that shows a violation, and to the
 //! timeline's lanes if it has a time axis too. The figure that a gallery run names stays until the user chooses another view.
 
-use lessons::assignment::scheme::MESSAGES_FIGURE;
+use lessons::assignment::format::scheme::MESSAGES_FIGURE;
 use run::Run;
 use sim::Lab;
 
@@ -106,7 +106,7 @@ mod tests {
 
     #[test]
     fn each_puzzle_opens_on_the_figure_that_it_names() {
-        let problems = lessons::assignment::practice::built_in_problems();
+        let problems = lessons::assignment::format::practice::built_in_problems();
         let named = problems.filter(|(_, text)| text.contains("\nfigure: "));
         for (id, _) in testkit::every_nth_unless_deep(named, 3) {
             let mut state = fresh();

@@ -25,7 +25,7 @@ pub(crate) struct ThingToTry {
 impl ThingToTry {
     fn parse([text, condition, commands]: [&'static str; 3]) -> Option<Self> {
         let parse_command =
-            |text: &str| Some(run::text_format::parse_timed_command(text.trim()).ok()?.command);
+            |text: &str| Some(run::format::text_format::parse_timed_command(text.trim()).ok()?.command);
         Some(Self {
             text,
             is_done: false,
@@ -139,7 +139,7 @@ mod tests {
             state.run_frames_until_idle();
         };
         for text in commands.split(';').filter(|text| !text.is_empty()) {
-            let timed = run::text_format::parse_timed_command(text.trim()).unwrap();
+            let timed = run::format::text_format::parse_timed_command(text.trim()).unwrap();
             play_to(&mut state, timed.at.at);
             state.apply_action(UiAction::Do(timed.command));
         }

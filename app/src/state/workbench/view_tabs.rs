@@ -1,7 +1,7 @@
 //! The views beside the cluster: the lab's picture, its own views (strips), the charts and the rule card. The user's choice is saved
 //! for each lab.
 
-use run::plot::{self, Plot};
+use run::pictures::plot::{self, Plot};
 use sim::names::{Name, NameKind};
 use sim::view::StatePanel;
 

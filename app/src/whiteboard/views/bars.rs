@@ -12,7 +12,7 @@ use crate::number_format::format_number;
 use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{FontWeight, TextSize, spacing};
 use crate::within::Within;
-use run::figure::distribution::round_up_to_nice_step;
+use run::pictures::figure::distribution::round_up_to_nice_step;
 
 /// The bar chart's preferred height in points, not counting the panel's header.
 pub const PREFERRED_HEIGHT: f32 = 132.0;

@@ -4,7 +4,7 @@
 use std::fmt;
 
 use eframe::egui::{Align2, Rect, Shape, Stroke, Vec2, pos2, vec2};
-use run::figure::distribution::round_up_to_nice_step;
+use run::pictures::figure::distribution::round_up_to_nice_step;
 use sim::view::{ClockOffsetChart, ClockOffsetRow, Emphasis};
 
 use super::formatting::{TimeUnitWithNanos, best_time_unit};

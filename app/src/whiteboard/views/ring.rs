@@ -4,7 +4,7 @@
 //! A node owns the arc that ends at its token. Keys are drawn inside the circle. The legend lists a key's owners with the
 //! primary first, and with a hollow mark if they lack the key. Any other nodes that store it follow.
 
-use sim::ordered::SortedMap;
+use sim::collections::ordered::SortedMap;
 use std::f32::consts::TAU;
 use std::fmt;
 

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use eframe::egui::{Button, Context, Id, Key, KeyboardShortcut, Modifiers, Response, Ui};
-use sim::code::Language;
+use sim::lab::code::Language;
 
 use super::cursor::{select, selection};
 use crate::command::format_shortcut;

@@ -3,7 +3,7 @@
 use eframe::egui::text::{CCursor, CCursorRange};
 use eframe::egui::text_edit::TextEditOutput;
 use eframe::egui::{Area, Frame, Id, Key, Modifiers, Order, TextWrapMode, Ui};
-use sim::code::{Language, TokenKind};
+use sim::lab::code::{Language, TokenKind};
 
 use crate::theme;
 

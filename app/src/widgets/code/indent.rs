@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use eframe::egui::TextBuffer;
 use eframe::egui::text::{CCursor, CCursorRange, CharIndex};
-use sim::code::{Language, TokenKind};
+use sim::lab::code::{Language, TokenKind};
 
 use super::completion::completions;
 

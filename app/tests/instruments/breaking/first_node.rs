@@ -10,7 +10,7 @@ use potholes::command::Command;
 use potholes::state::State;
 use potholes::state::storage::saved_state::SavedState;
 use run::Run;
-use run::failure_search::SearchGoal;
+use run::search::failure_search::SearchGoal;
 
 use super::{Window, act, finish_search, open, press, shows};
 

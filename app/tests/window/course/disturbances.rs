@@ -2,9 +2,9 @@
 //!
 //! These tests drive the state without painting it, so that they can cover every step.
 
-use lessons::prose::RenderedProseSpan;
+use lessons::format::prose::RenderedProseSpan;
 use lessons::session::AnswerFeedback;
-use run::scene::Scene;
+use run::pictures::scene::Scene;
 
 use super::*;
 

@@ -10,7 +10,7 @@ use lessons::exercise::node::NodeSpec;
 use lessons::history_editor::{Operation, Task};
 use lessons::task::{Control, Offer};
 use run::moves::Move;
-use run::scene::FigureContent;
+use run::pictures::scene::FigureContent;
 use sim::Span;
 use sim::whiteboard::Handle;
 

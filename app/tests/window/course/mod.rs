@@ -4,7 +4,7 @@ mod detours;
 mod disturbances;
 mod learner;
 
-use lessons::file::StepAction;
+use lessons::format::file::StepAction;
 use lessons::scene::Passage;
 use lessons::{Lesson, LessonHandle, LessonStep};
 

@@ -19,7 +19,7 @@ fn settle(window: &mut Window) {
 }
 
 pub fn problem(id: &str) -> State {
-    let text = lessons::assignment::practice::built_in_text(id).unwrap();
+    let text = lessons::assignment::format::practice::built_in_text(id).unwrap();
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(lessons::Assignment::parse("problem.md", text).unwrap());
     state.apply_action(UiAction::Open(None));

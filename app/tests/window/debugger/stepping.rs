@@ -12,7 +12,7 @@ use super::{LAPTOP, PHONE, Window, harness, settle};
 
 /// The debugger at a stale read in “Raft: replicas that disagree”, whose bug is on line 250.
 fn at_failure(size: Vec2) -> Window {
-    let text = lessons::assignment::practice::built_in_text("bug-raft-read").unwrap();
+    let text = lessons::assignment::format::practice::built_in_text("bug-raft-read").unwrap();
     let mut text = text.replace("services=off", "services=off load=off");
     for (old, new) in [
         ("at: 150ms write c1 0 7\n", ""),

@@ -4,7 +4,7 @@ use eframe::egui::accesskit::Action as Request;
 use eframe::egui::{Pos2, pos2};
 use egui_kittest::Node;
 use egui_kittest::kittest::NodeT;
-use sim::code::Language;
+use sim::lab::code::Language;
 
 use super::action::{Action, Control, Edit, Point, note};
 use super::*;

@@ -1,7 +1,7 @@
 //! Chooses where the learner starts, and what they do next.
 
 use potholes::state::pages::gallery;
-use sim::random::{KeyedRng, RandomPurpose};
+use sim::environment::random::{KeyedRng, RandomPurpose};
 
 use super::action::{Action, Control, Edit, Point};
 use super::browser::Browser;
@@ -75,10 +75,13 @@ impl Chooser {
             3 => UiAction::OpenLab(self.pick(catalog::LABS).unwrap().about().id),
             4 => UiAction::OpenLab("yours"),
             5 => {
-                let (id, _) = self.pick(lessons::assignment::practice::built_in_problems()).unwrap();
+                let (id, _) = self.pick(lessons::assignment::format::practice::built_in_problems()).unwrap();
                 UiAction::OpenText(format!("#problem={id}"))
             }
-            6 => UiAction::OpenText(format!("#stage={}", self.pick(lessons::project::STAGES).unwrap().id)),
+            6 => UiAction::OpenText(format!(
+                "#stage={}",
+                self.pick(lessons::library::project::STAGES).unwrap().id
+            )),
             _ => UiAction::PlayFailure(self.pick(gallery::all_gallery_failures()).unwrap().title),
         };
         let size = match seed % 9 {

@@ -1,7 +1,7 @@
 //! Each rule fires when a truthful sight is falsified.
 
 use sim::TimedCommand;
-use sim::code::{Language, ProgramSource};
+use sim::lab::code::{Language, ProgramSource};
 
 use super::sight::Search;
 use super::*;

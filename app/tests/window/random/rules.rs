@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-use lessons::editions;
-use sim::code::{Language, ProgramSource};
+use lessons::library::editions;
+use sim::lab::code::{Language, ProgramSource};
 
 use super::action::{Action, notes_in};
 use super::browser::raising_program;

@@ -1,8 +1,8 @@
 //! What the window shows and has saved at one moment, as plain data for the rules to judge.
 
 use egui_kittest::kittest::NodeT;
-use lessons::prose::RenderedProseSpan;
-use run::scene::Figure;
+use lessons::format::prose::RenderedProseSpan;
+use run::pictures::scene::Figure;
 
 use super::action::notes_in;
 use super::browser::Browser;
@@ -132,7 +132,7 @@ impl Sight {
         let search = state.search.latest_search().map(|search| Search {
             base: search.base_run().clone(),
             is_shown_as_pass: PASS_HEADINGS.iter().any(|heading| screen_text.contains(heading)),
-            covers_every_guarantee: search.goal() == run::failure_search::SearchGoal::AnyViolation,
+            covers_every_guarantee: search.goal() == run::search::failure_search::SearchGoal::AnyViolation,
         });
         let saved_texts = state.saved.programs.values().map(|saved| saved.run.as_str());
 

@@ -88,7 +88,7 @@ pub fn lab(id: &str) -> Option<&'static dyn Lab> {
 }
 
 /// Returns every “be the node” exercise. Code that the web app uses must call this through `run::on_demand`.
-pub fn node_exercises() -> impl Iterator<Item = &'static sim::cases::NodeExercise> {
+pub fn node_exercises() -> impl Iterator<Item = &'static sim::lab::cases::NodeExercise> {
     let by_lab = [
         consensus::raft::NODE_EXERCISES,
         consensus::paxos::NODE_EXERCISES,

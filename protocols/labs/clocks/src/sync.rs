@@ -257,7 +257,7 @@ impl CorrectedWallClock {
 mod tests {
     use super::*;
     use proptest::prelude::*;
-    use sim::clock::{Clock, InherentClockError};
+    use sim::environment::clock::{Clock, InherentClockError};
 
     fn bounds(low: i64, high: i64) -> ClockOffsetBounds {
         ClockOffsetBounds { low, high }

@@ -2,8 +2,8 @@
 
 use clocks::board::LAB;
 use clocks::board::invariants::Invariant;
-use sim::chaos::ChaosLevel;
-use sim::timeline_data::Value;
+use sim::command::chaos::ChaosLevel;
+use sim::trace::timeline_data::Value;
 use sim::{Lab, Span, Time};
 use std::collections::BTreeSet;
 use testkit::pick_by_test_depth;

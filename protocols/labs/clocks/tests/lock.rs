@@ -2,7 +2,7 @@
 
 use clocks::lock::LAB;
 use sim::Time;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use testkit::pick_by_test_depth;
 use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
@@ -37,9 +37,10 @@ fn signed_tokens_tolerate_clients_that_forge_them() {
                 (Vec::new(), "linearizable"),
                 "{store}, seed {seed}"
             );
-            let honest = |o: &&sim::timeline_data::OperationRecord| o.client == sim::ActorId::client(3);
+            let honest =
+                |o: &&sim::trace::timeline_data::OperationRecord| o.client == sim::ActorId::client(3);
             let operations = run.trace.story.operations.iter().filter(honest);
-            operations.filter(|o| o.outcome == sim::timeline_data::OperationOutcome::Ok).count()
+            operations.filter(|o| o.outcome == sim::trace::timeline_data::OperationOutcome::Ok).count()
         });
         runs.sum::<usize>()
     };

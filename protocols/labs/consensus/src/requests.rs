@@ -3,7 +3,7 @@
 use crate::store::{ABSENT_VALUE_TEXT, DEFAULT_KEY, LIST_ITEM_SEPARATOR, Operation, Response};
 use sim::client::{UniqueValueGenerator, excerpt, strip_target_node_argument};
 use sim::prelude::*;
-use sim::timeline_data;
+use sim::trace::timeline_data;
 
 /// The maximum length of a key or value, in bytes.
 const MAX_KEY_OR_VALUE_BYTES: usize = 200;

@@ -2,7 +2,7 @@
 
 use consensus::blocks::LAB;
 use consensus::blocks::invariants::Invariant;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::{ActorId, Lab, Time};
 use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{

@@ -1,8 +1,8 @@
 //! Tests PBFT under every fault that it claims to tolerate, including a Byzantine replica.
 
 use consensus::pbft::LAB;
-use sim::chaos::ChaosLevel;
-use sim::timeline_data::OperationOutcome;
+use sim::command::chaos::ChaosLevel;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::{ActorId, Lab, RunPosition, Span, Time};
 use std::collections::BTreeSet;
 use testkit::{every_nth_unless_deep, pick_by_test_depth};

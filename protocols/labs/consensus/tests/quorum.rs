@@ -1,8 +1,8 @@
 //! Tests Raft under asymmetric and partial partitions. With PreVote, CheckQuorum (Howard and Abraham 2020) and leader
 //! stickiness, Raft makes progress as long as a majority is connected.
 use consensus::raft::LAB;
-use sim::chaos::ChaosLevel;
-use sim::timeline_data::OperationOutcome;
+use sim::command::chaos::ChaosLevel;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::{ActorId, Time};
 use testkit::pick_by_test_depth;
 use tests::run_helpers::{FinishedRun, build_run_setup, run_to_end};

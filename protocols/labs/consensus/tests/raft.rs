@@ -1,7 +1,7 @@
 //! Tests Raft under every fault that it claims to tolerate.
 
 use consensus::raft::LAB;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::{Lab, Time};
 use std::collections::BTreeSet;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
@@ -115,7 +115,8 @@ fn a_slow_disk_deposes_the_leader_only_if_heartbeats_wait_for_it() {
 /// The write is acknowledged in term 2. It survives only on n1, which is down.
 #[test]
 fn a_wiped_leader_loses_a_write_in_a_lower_or_equal_term() {
-    use consensus::raft::{fact::Fact, invariants::Invariant};
+    use consensus::raft::checks::invariants::Invariant;
+    use consensus::raft::fact::Fact;
     let wipe = [
         "10ms fire n1 election",
         "0.4s crash n1",

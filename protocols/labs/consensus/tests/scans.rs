@@ -1,7 +1,7 @@
 //! Every invariant that the Raft and PBFT scans check is found in a run that violates it, and the monitor reports it too.
 
 use consensus::{pbft, raft};
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::trace::TraceRecorder;
 use sim::{Lab, RunPosition, Time, Trace};
 use std::collections::BTreeSet;
@@ -29,7 +29,7 @@ fn scanned(lab: &'static dyn Lab, seconds: u64, set: &[&str], commands: &[&str])
 
 #[test]
 fn the_raft_scan_finds_logs_that_a_lying_leader_made_different() {
-    use raft::invariants::Invariant::{LogMatching, StateMachineSafety};
+    use raft::checks::invariants::Invariant::{LogMatching, StateMachineSafety};
     assert_eq!(scanned(&raft::LAB, 3, &[], &[]), BTreeSet::new());
     let found = scanned(&raft::LAB, 3, &[], &["1s lie @leader equivocate"]);
     assert_eq!(found, [LogMatching.name(), StateMachineSafety.name()].into());
@@ -38,7 +38,7 @@ fn the_raft_scan_finds_logs_that_a_lying_leader_made_different() {
 /// n1 and n2 lose their disks and elect a leader for term 1 again, and then one for term 2. n3 still has the committed write.
 #[test]
 fn the_raft_scan_finds_leaders_elected_by_nodes_that_lost_their_disks() {
-    use raft::invariants::Invariant::{ElectionSafety, LeaderCompleteness};
+    use raft::checks::invariants::Invariant::{ElectionSafety, LeaderCompleteness};
     let commands = [
         "1s put c1 list=milk",
         "2s disk n1 wipe",
@@ -55,7 +55,7 @@ fn the_raft_scan_finds_leaders_elected_by_nodes_that_lost_their_disks() {
 
 #[test]
 fn the_pbft_scan_finds_replicas_that_weak_quorums_let_diverge() {
-    use pbft::invariants::Invariant::{Agreement, CheckpointStatesMatch, OnePreparedRequestPerSlot};
+    use pbft::checks::invariants::Invariant::{Agreement, CheckpointStatesMatch, OnePreparedRequestPerSlot};
     let found = |quorums, checkpoints| {
         scanned(&pbft::LAB, 2, &["signatures=tags", quorums, checkpoints], &["0s lie n1 equivocate"])
     };

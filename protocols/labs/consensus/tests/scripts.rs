@@ -17,7 +17,7 @@
 //! chosen. In the blockchain, blocks are mined only on command: `fire n3 block`.
 
 use sim::ActorId;
-use sim::timeline_data::RoleCategory;
+use sim::trace::timeline_data::RoleCategory;
 use sim::view::{ClusterView, Emphasis, LogCellState, StatePanelBody};
 use std::path::{Path, PathBuf};
 use tests::script::{ScriptConfig, ScriptRunner, assert_script_outputs_match, run_script_and_fill_outputs};

@@ -2,9 +2,9 @@
 //! membership changes under load. No acknowledged write may be lost, and the history must be linearizable.
 
 use consensus::raft::LAB;
-use sim::chaos::ChaosLevel;
-use sim::random::{KeyedRng, RandomPurpose};
-use sim::timeline_data::OperationOutcome;
+use sim::command::chaos::ChaosLevel;
+use sim::environment::random::{KeyedRng, RandomPurpose};
+use sim::trace::timeline_data::OperationOutcome;
 use sim::{Span, Time};
 use testkit::pick_by_test_depth;
 use tests::run_helpers::{build_run_setup, run_to_end};
@@ -24,7 +24,7 @@ impl Scenario {
             draw: KeyedRng::new(
                 seed,
                 RandomPurpose::RandomFaultInjection,
-                sim::digest::hash_of("suites"),
+                sim::trace::digest::hash_of("suites"),
                 0,
                 0,
             ),

@@ -2,7 +2,7 @@
 
 use consensus::raft::LAB;
 use sim::Time;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use tests::run_helpers::{build_run_setup, run_to_end};
 
 /// n2 is told to start an election while an entry is not yet durable. It crashes, loses both the entry and the term, and

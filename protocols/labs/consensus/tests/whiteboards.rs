@@ -1,7 +1,7 @@
 //! The pictures mark what went wrong, and Raft's rules explain an election.
 
 use consensus::{blocks, paxos, pbft, raft};
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::lab::Lab;
 use sim::trace::TraceRecorder;
 use sim::whiteboard::{ItemStyle, TraceSoFar, Violation};

@@ -1,7 +1,7 @@
 //! Tests the failure detectors under every fault that they claim to tolerate.
 
 use membership::swim::LAB;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::lab::Lab;
 use sim::trace::TraceRecorder;
 use sim::whiteboard::TraceSoFar;

@@ -2,8 +2,8 @@
 
 use sim::kit::capitalized;
 use sim::prelude::*;
-use sim::subject::Subject;
-use sim::timeline_data::TimelineActorState;
+use sim::trace::subject::Subject;
+use sim::trace::timeline_data::TimelineActorState;
 use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Lane, Panel, Swimlanes, TraceSoFar};
 
 /// How far back in simulated time a lab's diagram looks for a lost write or a stale read to highlight.

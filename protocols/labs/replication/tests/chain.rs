@@ -3,8 +3,8 @@
 use crate::support::{broken, facts, last_output, measure, outcomes, panel_at_end, scripted, shown_as_wrong};
 use replication::chain::LAB;
 use sim::Time;
-use sim::chaos::ChaosLevel;
-use sim::timeline_data::OperationOutcome;
+use sim::command::chaos::ChaosLevel;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::whiteboard::{Diagram, ItemStyle};
 use testkit::pick_by_test_depth;
 use tests::conformance::assert_full_scan_detects_violations;

@@ -3,8 +3,8 @@
 use crate::support::{broken, panel_at_end, scripted};
 use replication::documents::LAB;
 use sim::Time;
-use sim::chaos::ChaosLevel;
-use sim::timeline_data::OperationOutcome;
+use sim::command::chaos::ChaosLevel;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::whiteboard::DiagramItem;
 use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};

@@ -2,8 +2,8 @@
 
 use crate::support::{broken, facts, last_output, scripted, shown_as_wrong};
 use replication::dynamo::LAB;
-use replication::dynamo::invariants::Invariant;
-use sim::chaos::ChaosLevel;
+use replication::dynamo::checks::invariants::Invariant;
+use sim::command::chaos::ChaosLevel;
 use sim::{Lab, Time};
 use testkit::pick_by_test_depth;
 use tests::conformance::assert_full_scan_detects_violations;
@@ -98,7 +98,7 @@ fn a_majority_makes_progress_with_a_sloppy_quorum() {
             .story
             .operations
             .iter()
-            .filter(|o| o.outcome == sim::timeline_data::OperationOutcome::Ok);
+            .filter(|o| o.outcome == sim::trace::timeline_data::OperationOutcome::Ok);
         let mut times: Vec<Time> = answers.filter_map(|o| o.completed).filter(|at| *at > last).collect();
         times.sort();
         for at in times.into_iter().chain([END]) {

@@ -1,7 +1,8 @@
 //! Compares figures produced by simulating the lab with the published values and with the model behind them.
 
-use replication::dynamo::{LAB, staleness_model};
-use sim::chaos::ChaosLevel;
+use replication::dynamo::LAB;
+use replication::dynamo::display::staleness_model;
+use sim::command::chaos::ChaosLevel;
 use sim::figure::FigureReproductionMethod;
 use sim::{Lab, Time};
 use tests::run_helpers::{build_run_setup, run_to_end};

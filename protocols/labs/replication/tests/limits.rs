@@ -1,7 +1,7 @@
 //! Tests Dynamo with settings at the ends of their ranges under the strongest read guarantees, and with arbitrary commands.
 
 use replication::dynamo::LAB;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::{Lab, Span, Time};
 use testkit::pick_by_test_depth;
 use tests::conformance::boundary_value_assignments;

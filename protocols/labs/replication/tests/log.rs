@@ -4,7 +4,7 @@ use crate::support::{broken, facts, last_output, measure, outcomes, scripted, sh
 use replication::log::LAB;
 use sim::Lab;
 use sim::lab::FaultClass;
-use sim::timeline_data::OperationOutcome;
+use sim::trace::timeline_data::OperationOutcome;
 use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, parameters_with_overrides};
 

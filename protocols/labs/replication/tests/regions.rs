@@ -2,8 +2,8 @@
 
 use crate::support::{broken, measure, scripted, shown_as_wrong};
 use replication::regions::{Fact, LAB};
-use sim::chaos::ChaosLevel;
-use sim::timeline_data::{OperationOutcome, OperationRecord};
+use sim::command::chaos::ChaosLevel;
+use sim::trace::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{Lab, Parameters, Span, Time};
 use testkit::pick_by_test_depth;
 use tests::conformance::assert_full_scan_detects_violations;

@@ -1,7 +1,7 @@
 //! Helpers for runs that are driven by a list of commands, without load or chaos.
 
-use sim::chaos::ChaosLevel;
-use sim::timeline_data::OperationOutcome;
+use sim::command::chaos::ChaosLevel;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::whiteboard::{ItemStyle, Panel, TraceSoFar, Violation};
 use sim::{EventId, Lab, Time};
 use tests::run_helpers::{FinishedRun, build_run_setup, run_to_end};

@@ -1,9 +1,9 @@
 //! Checks the responses that Dynamo's clients receive, in regression scenarios and in scenarios that the texts describe.
 
 use replication::dynamo::LAB;
-use replication::dynamo::invariants::Invariant;
-use sim::chaos::ChaosLevel;
-use sim::timeline_data::{OperationOutcome, Value};
+use replication::dynamo::checks::invariants::Invariant;
+use sim::command::chaos::ChaosLevel;
+use sim::trace::timeline_data::{OperationOutcome, Value};
 use sim::{Span, Time};
 use tests::run_helpers::{FinishedRun, build_run_setup, run_to_end};
 

@@ -1,7 +1,7 @@
 //! Helpers for the labs' whiteboards: a window over the last few seconds of a run, and charts of that window.
 
 use sim::command::Command;
-use sim::timeline_data::TimelineActorState;
+use sim::trace::timeline_data::TimelineActorState;
 use sim::whiteboard::{Chart, DiagramItem, ItemStyle, TraceSoFar};
 use sim::{ActorId, Span, Time};
 

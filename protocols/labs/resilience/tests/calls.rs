@@ -3,7 +3,7 @@
 use resilience::calls::LAB;
 use resilience::calls::fact::Fact;
 use resilience::calls::invariants::Invariant;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::{Lab, Time};
 use tests::conformance::assert_full_scan_detects_violations;
 use tests::parallel::run_seeds_in_parallel;

@@ -2,7 +2,7 @@
 
 use resilience::functions::LAB;
 use resilience::functions::invariants::Invariant;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::{Lab, Time};
 use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{

@@ -3,8 +3,8 @@
 use resilience::jobs::LAB;
 use resilience::jobs::invariants::Invariant;
 use sim::Time;
-use sim::chaos::ChaosLevel;
-use sim::timeline_data::OperationOutcome;
+use sim::command::chaos::ChaosLevel;
+use sim::trace::timeline_data::OperationOutcome;
 use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{
     FinishedRun, assert_guarantees_hold_under_chaos, build_run_setup, high_chaos_run, run_to_end,

@@ -3,7 +3,7 @@
 use resilience::scale::LAB;
 use resilience::scale::invariants::Invariant;
 use sim::Time;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use std::path::Path;
 use testkit::pick_by_test_depth;
 use tests::conformance::assert_full_scan_detects_violations;

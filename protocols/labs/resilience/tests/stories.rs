@@ -2,8 +2,8 @@
 
 use resilience::calls::LAB;
 use resilience::calls::invariants::Invariant;
-use sim::chaos::ChaosLevel;
-use sim::timeline_data::OperationOutcome;
+use sim::command::chaos::ChaosLevel;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::{Lab, Time};
 use tests::run_helpers::{FinishedRun, build_run_setup, run_to_end};
 
@@ -15,7 +15,7 @@ fn run(seconds: u64, set: &[&str], commands: &[&str]) -> FinishedRun {
 /// The percentage of the calls started between seconds `from` and `to` that completed in time.
 fn success_rate(played: &FinishedRun, from: u64, to: u64) -> usize {
     let begun =
-        |o: &&sim::timeline_data::OperationRecord| (from..to).contains(&(o.invoked.0 / 1_000_000_000));
+        |o: &&sim::trace::timeline_data::OperationRecord| (from..to).contains(&(o.invoked.0 / 1_000_000_000));
     let operations = &played.trace.story.operations;
     let (ok, all) = operations
         .iter()

@@ -1,7 +1,7 @@
 //! Tests that each lab's whiteboard explains the violation.
 
 use resilience::{calls, functions, jobs, scale};
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::whiteboard::{ItemStyle, TraceSoFar, Violation};
 use sim::{Lab, Time};
 use tests::run_helpers::{build_run_setup, run_to_end};

@@ -6,7 +6,7 @@ mod notes;
 mod scripts;
 mod store;
 
-use sim::timeline_data::OperationOutcome;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::{Span, Time};
 use tests::run_helpers::FinishedRun;
 

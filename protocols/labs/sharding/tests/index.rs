@@ -3,8 +3,8 @@
 use crate::{END, outage};
 use sharding::index::LAB;
 use sharding::index::fact::Fact;
-use sim::chaos::ChaosLevel;
-use sim::timeline_data::OperationOutcome;
+use sim::command::chaos::ChaosLevel;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::{Lab, Time};
 use testkit::pick_by_test_depth;
 use tests::conformance::assert_full_scan_detects_violations;

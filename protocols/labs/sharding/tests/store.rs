@@ -2,7 +2,7 @@
 
 use crate::{END, outage};
 use sharding::store::LAB;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::trace::TraceRecorder;
 use sim::view::ActorStatus;
 use sim::{ActorId, Lab, RunPosition, Span, Time};

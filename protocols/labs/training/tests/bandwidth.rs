@@ -1,7 +1,7 @@
 //! Per-node bandwidth: ring all-reduce against the parameter server (Patarasuk and Yuan 2009).
 
 use sim::Time;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
 use training::descent::LAB;
 

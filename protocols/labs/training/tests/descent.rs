@@ -1,6 +1,6 @@
 //! Tests of the training lab under all the faults that it tolerates.
 
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::{Lab, Time};
 use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{

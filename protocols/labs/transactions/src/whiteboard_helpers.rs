@@ -2,7 +2,7 @@
 //! transaction.
 
 use sim::prelude::*;
-use sim::timeline_data::MessageOutcome;
+use sim::trace::timeline_data::MessageOutcome;
 use sim::whiteboard::{DiagramItem, ItemStyle, Lane, LaneArrow, Panel, Swimlanes, TraceSoFar};
 
 /// How far before the displayed moment a whiteboard diagram looks for events in the trace.
@@ -184,7 +184,7 @@ impl<'a> SequenceDiagram<'a> {
     /// Whether `message` belongs to the transaction in the diagram. It does if its sending or delivery coincides with that
     /// actor's entry in `actor_activity_times`. For a message that waited for a disk sync, the time when the sync was requested
     /// also counts as its sending.
-    fn is_message_part_of_transaction(&self, message: &sim::timeline_data::MessageArrow) -> bool {
+    fn is_message_part_of_transaction(&self, message: &sim::trace::timeline_data::MessageArrow) -> bool {
         let requested = self.trace_so_far.sync_request(message.sent_by).map(|event| event.at);
         self.actor_activity_times.iter().any(|&(at, actor)| {
             actor == message.from && (at == message.sent || Some(at) == requested)

@@ -1,8 +1,8 @@
 //! Tests Percolator under every fault that it claims to tolerate.
 
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::command::parse_timed_command;
-use sim::timeline_data::{OperationOutcome, OperationRecord};
+use sim::trace::timeline_data::{OperationOutcome, OperationRecord};
 use sim::{Lab, Parameters, Time};
 use testkit::pick_by_test_depth;
 use tests::conformance::assert_full_scan_detects_violations;

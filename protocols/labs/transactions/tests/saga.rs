@@ -1,7 +1,7 @@
 //! Tests sagas under every fault that they claim to tolerate.
 
 use sim::Time;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
 use transactions::saga::LAB;
@@ -37,7 +37,7 @@ fn a_deadline_is_checked_even_if_the_cluster_has_gone_quiet() {
         let mut running = LAB.start(tests::run_helpers::build_run_setup(
             &LAB,
             1,
-            sim::chaos::ChaosLevel::None,
+            sim::command::chaos::ChaosLevel::None,
             end,
             &set,
             &commands,

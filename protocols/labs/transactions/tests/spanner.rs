@@ -1,6 +1,6 @@
 //! Tests Spanner under every fault that it claims to tolerate.
 
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::command::parse_timed_command;
 use sim::{ActorId, Time};
 use std::collections::BTreeSet;

@@ -1,6 +1,6 @@
 //! Tests two-phase commit under every fault that it claims to tolerate.
 
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::{ActorId, Lab, Time};
 use tests::conformance::assert_full_scan_detects_violations;
 use tests::run_helpers::{

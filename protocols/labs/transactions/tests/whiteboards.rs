@@ -1,6 +1,6 @@
 //! Each lab's whiteboard explains what went wrong in its classic failures.
 
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::whiteboard::{Diagram, ItemStyle, Panel, PanelRequest, TraceSoFar};
 use sim::{EventId, Lab, Time};
 use tests::assertions::{assert_says, marked};

@@ -3,8 +3,8 @@
 use divan::counter::ItemsCount;
 use divan::{Bencher, black_box};
 use sim::Time;
-use sim::chaos::ChaosLevel;
-use sim::code::ProgramSource;
+use sim::command::chaos::ChaosLevel;
+use sim::lab::code::ProgramSource;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, build_run_setup, run_to_end};
 
 fn main() {

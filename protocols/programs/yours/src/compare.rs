@@ -1,12 +1,12 @@
 //! Sketches a node's state for the search, knowing nothing about what the fields mean.
 
 use super::Actor;
-use super::lang::Value;
+use super::languages::rhai::Value;
 use sim::ActorId;
-use sim::compare::FieldComparison;
-use sim::digest::hash_of;
-use sim::random::mix_u64;
-use sim::search_support::{FieldSketch, SKETCHED_ITEMS, StateSketch};
+use sim::environment::random::mix_u64;
+use sim::lab::compare::FieldComparison;
+use sim::lab::search_support::{FieldSketch, SKETCHED_ITEMS, StateSketch};
+use sim::trace::digest::hash_of;
 
 const MAX_FIELDS: usize = 24;
 /// How many entries of a nested map or list count, from its end.

@@ -1,8 +1,8 @@
 //! The lab's metadata: its description, client commands, glossary terms and guarantees.
 
+use super::checks::invariants::Invariant;
+use super::checks::requirements::Requirement;
 use super::external::connections::Transport;
-use super::invariants::Invariant;
-use super::requirements::Requirement;
 use super::settings::{ConsistencyModel, FaultModel, Settings, WorkloadKind};
 use sim::prelude::*;
 
@@ -46,7 +46,7 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
     if settings.groups().is_empty() {
         cast = cast.with_connections(&nodes, &nodes);
     }
-    cast = super::groups::with_groups(cast, settings).with_connections(&nodes, &services);
+    cast = super::actors::groups::with_groups(cast, settings).with_connections(&nodes, &services);
     for (client, node) in client_ids(settings.total_clients()).into_iter().zip(nodes.iter().cycle()) {
         cast = cast.with_connections(&[client], &[*node]);
     }
@@ -94,7 +94,7 @@ pub(super) fn setting_warnings(settings: &Settings) -> Vec<String> {
         .chain(printed)
         .chain(overload)
         .chain(drawing)
-        .chain(super::groups::warning(settings))
+        .chain(super::actors::groups::warning(settings))
         .collect()
 }
 
@@ -123,7 +123,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         settings.is_convergence_time_sufficient() || !Invariant::ONCE_MENDED.contains(&invariant.name())
     };
     // Maelstrom lets any request fail, and its clients fall silent before the run ends.
-    let must_serve = settings.is_client_timeout_sufficient() && !super::maelstrom::is_selected(settings);
+    let must_serve =
+        settings.is_client_timeout_sufficient() && !super::checks::maelstrom::is_selected(settings);
     let served = must_serve.then_some(&RequestsServedAfterHealing);
     let no_errors = (!settings.may_overload_built_in_program()).then_some(&NoProgramError);
     let own = own.iter().chain(served).filter(is_due).chain(&[ValidResponses]).chain(no_errors);

@@ -36,58 +36,36 @@
 //! sentence that names the limit and the line. `web/manual/limits.md` lists the limits, and `limits.rs` and `budgets.rs` define
 //! them. The text of every error is hashed and must never change; `errors.rs` has the wording that users see.
 
+pub mod actors;
 pub mod algorithms;
-mod budgets;
-pub mod client;
+pub mod checks;
 mod compare;
-mod errors;
+mod display;
 mod every_order;
 pub mod external;
-mod fact;
-mod groups;
-mod host;
-pub mod host_api;
-pub mod invariants;
 mod lab;
-mod lang;
-mod limits;
-pub mod maelstrom;
-mod majority_monitor;
-mod measure;
-pub mod message;
-pub mod monitor;
-mod names;
-pub mod node;
-mod own_invariants;
-pub mod program;
+pub mod languages;
 mod programs;
-mod python_node;
-mod registers;
-mod requirements;
-mod scan;
-mod service;
 pub mod settings;
-mod storage;
-mod tree;
-mod trivial;
-mod value_conversion;
-mod view;
-mod whiteboard;
-mod written_keys;
 
-use client::WorkloadClient;
-pub use fact::Fact;
-use message::Message;
-use node::Node;
-use program::Program;
-pub use python_node::{PYTHON_MODULE, Traceback};
-pub use service::ServiceActor;
+use actors::client::WorkloadClient;
+pub use actors::fact::Fact;
+use actors::message::Message;
+use actors::node::Node;
+pub use actors::service::ServiceActor;
+use languages::program::Program;
+pub use languages::python::{PYTHON_MODULE, Traceback};
 use settings::Settings;
-use sim::code::{ProgramError, ProgramTimers};
-use sim::network::Network;
+use sim::environment::network::Network;
+use sim::lab::code::{ProgramError, ProgramTimers};
 use sim::prelude::*;
 use sim::protocol::ActorCounts;
-pub use storage::{Storage, WriteRecord};
+
+// `#[sim::protocol]` finds these modules by name.
+use actors::client;
+pub use actors::storage::{Storage, WriteRecord};
+use checks::{monitor, scan};
+use display::{measure, names, view, whiteboard};
 
 /// The protocol whose nodes run the learner's program.
 #[derive(Clone, Debug)]
@@ -127,9 +105,9 @@ pub enum Timer {
 #[sim::protocol(
     standard_layout,
     without(arrangement, figures),
-    invariants = requirements::Requirement,
-    verbs = client::USER_COMMANDS,
-    code_words = host_api::API_REFERENCE,
+    invariants = checks::requirements::Requirement,
+    verbs = actors::client::USER_COMMANDS,
+    code_words = languages::host_api::API_REFERENCE,
     roles = ["leader"],
     parse_verb = WorkloadClient::read
 )]
@@ -137,7 +115,8 @@ impl Protocol for UserProgramProtocol {
     type Durable = Storage;
     type Write = WriteRecord;
 
-    const NODE_COMPARATOR: Option<sim::compare::NodeComparator<Actor>> = Some(compare::compare_node_states);
+    const NODE_COMPARATOR: Option<sim::lab::compare::NodeComparator<Actor>> =
+        Some(compare::compare_node_states);
 
     fn setting_warnings(parameters: &Parameters) -> Vec<String> {
         lab::setting_warnings(&Settings::of(parameters))
@@ -161,12 +140,18 @@ impl Protocol for UserProgramProtocol {
             return Some(algorithm.files().program);
         }
         Some(
-            requirements::MoreSettings::read(parameters).language.source(Settings::read(parameters).workload),
+            checks::requirements::MoreSettings::read(parameters)
+                .language
+                .source(Settings::read(parameters).workload),
         )
     }
 
     fn read_code(text: &str) -> Result<(), ProgramError> {
-        if text.starts_with(sim::code::EXTERNAL_PROGRAM_HEADER) { Ok(()) } else { Program::validate(text) }
+        if text.starts_with(sim::lab::code::EXTERNAL_PROGRAM_HEADER) {
+            Ok(())
+        } else {
+            Program::validate(text)
+        }
     }
 
     fn population(settings: &Settings) -> ActorCounts {
@@ -174,16 +159,16 @@ impl Protocol for UserProgramProtocol {
         ActorCounts { nodes: settings.nodes, spares: 0, clients: settings.total_clients() + services }
     }
 
-    fn sites(settings: &Settings) -> sim::sites::Sites {
-        sim::sites::Sites::default().with_groups(settings.groups().clone())
+    fn sites(settings: &Settings) -> sim::environment::sites::Sites {
+        sim::environment::sites::Sites::default().with_groups(settings.groups().clone())
     }
 
     fn write_quorums(settings: &Settings) -> Vec<Quorum> {
-        groups::write_quorums(settings)
+        actors::groups::write_quorums(settings)
     }
 
     fn arrangement(settings: &Settings) -> ClusterLayout {
-        groups::layout(settings).unwrap_or_default()
+        actors::groups::layout(settings).unwrap_or_default()
     }
 
     fn program_timers(parameters: &Parameters) -> Option<ProgramTimers> {
@@ -198,7 +183,7 @@ impl Protocol for UserProgramProtocol {
 
     fn program_timer_name(actor: &Actor, timer: Timer) -> Option<std::sync::Arc<str>> {
         let (Actor::Node(node), Timer::Own(index)) = (actor, timer) else { return None };
-        node.timer_name(index).cloned().or_else(|| node::alarms::timer_name(index))
+        node.timer_name(index).cloned().or_else(|| actors::node::alarms::timer_name(index))
     }
 
     fn begin_moves(actor: &mut Actor, context: &mut Context<'_>) {
@@ -213,13 +198,13 @@ impl Protocol for UserProgramProtocol {
 
     fn every_order(
         world: &sim::world::World<Self>,
-        task: sim::every_order::Task,
-    ) -> Option<sim::every_order::Started> {
+        task: sim::lab::every_order::Task,
+    ) -> Option<sim::lab::every_order::Started> {
         world.settings().program.python().map(|_| every_order::start(world, task))
     }
 
     fn network(settings: &Settings) -> Network {
-        let mut network = maelstrom::network(settings)
+        let mut network = checks::maelstrom::network(settings)
             .unwrap_or_else(|| Network::with_uniform_latency((settings.latency_min, settings.latency_max)));
         if settings.fault_model == settings::FaultModel::FrequentDuplicates {
             network.clients.duplicate = 5_000; // in basis points
@@ -228,7 +213,7 @@ impl Protocol for UserProgramProtocol {
             (network.nodes.stream, network.clients.stream) = (true, true);
         }
         if settings.algorithm().is_some_and(|it| it.assumptions().has_local_clients) {
-            network.clients.latency = sim::network::LatencyModel::Fixed(Span::millis(1));
+            network.clients.latency = sim::environment::network::LatencyModel::Fixed(Span::millis(1));
             network.clients.stream = true;
         }
         network.nodes.stream |= settings.has_connections();
@@ -273,23 +258,23 @@ impl Protocol for UserProgramProtocol {
     }
 
     fn fault_scripts(settings: &Settings) -> Vec<Vec<sim::TimedCommand>> {
-        requirements::node_loss_scripts(settings)
+        checks::requirements::node_loss_scripts(settings)
     }
 
-    fn trivial_programs(settings: &Settings) -> Vec<sim::code::TrivialProgram> {
-        trivial::programs(settings)
+    fn trivial_programs(settings: &Settings) -> Vec<sim::lab::code::TrivialProgram> {
+        checks::trivial::programs(settings)
     }
 
-    fn load_limits(_: &Settings) -> sim::search_support::LoadLimits {
-        let requirements = requirements::Requirement::BOTH.map(|it| it.name());
-        let served = invariants::Invariant::RequestsServedAfterHealing.name();
-        sim::search_support::LoadLimits {
+    fn load_limits(_: &Settings) -> sim::lab::search_support::LoadLimits {
+        let requirements = checks::requirements::Requirement::BOTH.map(|it| it.name());
+        let served = checks::invariants::Invariant::RequestsServedAfterHealing.name();
+        sim::lab::search_support::LoadLimits {
             max_clients: None,
             timely_guarantees: [&requirements[..], &[served]].concat(),
         }
     }
 
-    fn sketch(actor: &Actor) -> Option<sim::search_support::StateSketch> {
+    fn sketch(actor: &Actor) -> Option<sim::lab::search_support::StateSketch> {
         compare::sketch_node(actor)
     }
 
@@ -302,7 +287,7 @@ impl Protocol for UserProgramProtocol {
     }
 
     fn compile_expression(settings: &Settings, source: &str) -> Option<sim::debug::CompiledExpression> {
-        python_node::PythonWatch::compile(source, settings)
+        languages::python::PythonWatch::compile(source, settings)
     }
 
     fn debuggee(
@@ -310,21 +295,23 @@ impl Protocol for UserProgramProtocol {
         actor: Option<&Actor>,
         durable: &Storage,
     ) -> Option<Box<dyn sim::debug::Debuggee>> {
-        Some(Box::new(python_node::debugging::PythonDebuggee::between_events(settings, actor, durable)?))
+        Some(Box::new(languages::python::debugging::PythonDebuggee::between_events(
+            settings, actor, durable,
+        )?))
     }
 
     fn program_state(actor: &Actor) -> Option<String> {
         let node = actor.node()?;
         let state = node.python().map_or_else(|| node.fields(), |python| python.data());
-        Some(value_conversion::to_json(&state).ok()?.to_string())
+        Some(languages::value_conversion::to_json(&state).ok()?.to_string())
     }
 
     fn write_state(actor: &Actor, writer: &mut sim::debug::TreeWriter<'_>) {
-        tree::write_actor(actor, writer);
+        display::tree::write_actor(actor, writer);
     }
 
     fn write_disk(disk: &Storage, writer: &mut sim::debug::TreeWriter<'_>) {
-        tree::write_entries(&mut disk.entries(), writer);
+        display::tree::write_entries(&mut disk.entries(), writer);
     }
 
     fn state_version(actor: &Actor) -> Option<u64> {

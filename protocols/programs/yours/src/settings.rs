@@ -1,15 +1,15 @@
 //! The lab's settings and potholes, and the program that they select.
 
 use super::algorithms::Configured;
+use super::checks::invariants::Invariant;
+use super::checks::requirements::MoreSettings;
 use super::external::ExternalProgram;
 use super::external::connections::Transport;
-use super::invariants::Invariant;
-use super::program::Program;
+use super::languages::program::Program;
+use super::languages::python::PythonProgram;
 use super::programs::{BuiltInLanguage, PYTHON_BUG_EDITS};
-use super::python_node::PythonProgram;
-use super::requirements::MoreSettings;
-use sim::code::{Language, ProgramError, files};
-use sim::groups::Groups;
+use sim::environment::groups::Groups;
+use sim::lab::code::{Language, ProgramError, files};
 use sim::{ActorId, ParameterValue, Parameters, Span};
 use std::sync::{Arc, OnceLock};
 use workload::Workload;
@@ -252,7 +252,7 @@ impl Settings {
         if let Some(algorithm) = Configured::of(parameters) {
             let mut settings = Self::of(&algorithm.base_parameters());
             settings.program.algorithm = Some(Arc::new(algorithm));
-            settings.program.groups = Arc::new(super::groups::in_force(&settings));
+            settings.program.groups = Arc::new(super::actors::groups::in_force(&settings));
             return settings;
         }
         let mut settings = Self::read(parameters);
@@ -270,7 +270,7 @@ impl Settings {
         let code = parameters.code().filter(|_| more.services);
         settings.services =
             code.map(|code| services_named_in(code.text(), settings.program.get().ok())).unwrap_or_default();
-        settings.program.groups = Arc::new(super::groups::in_force(&settings));
+        settings.program.groups = Arc::new(super::actors::groups::in_force(&settings));
         settings
     }
 
@@ -379,7 +379,7 @@ impl Settings {
 fn services_named_in(source: &str, program: Option<&Program>) -> Vec<&'static str> {
     let is_named = |name: &&str| match program {
         Some(program) => program.find_interned_source_word(name).is_some(),
-        None => sim::code::identifier_like_words(source).any(|word| word == *name),
+        None => sim::lab::code::identifier_like_words(source).any(|word| word == *name),
     };
     workload::MaelstromService::NAMES.into_iter().filter(is_named).collect()
 }

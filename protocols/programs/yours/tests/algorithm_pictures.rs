@@ -1,7 +1,7 @@
 //! What the textbook algorithms' timelines and flows show in known runs.
 
 use crate::drawing::lanes;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::whiteboard::{Diagram, ItemStyle, Panel, PanelRequest, TraceSoFar};
 use sim::{Lab, Time};
 use tests::run_helpers::{build_run_setup, run_to_end};

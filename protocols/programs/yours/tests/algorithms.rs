@@ -1,11 +1,11 @@
 //! What every textbook algorithm must satisfy, and the format that defines one.
 
 use run::Run;
-use sim::chaos::ChaosLevel;
-use sim::code::ProgramSource;
-use sim::parameter::ParameterKind;
+use sim::command::chaos::ChaosLevel;
+use sim::lab::code::ProgramSource;
+use sim::lab::parameter::ParameterKind;
 use sim::rules::RuleCard;
-use sim::timeline_data::OperationOutcome;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::{Lab, Time};
 use testkit::{every_nth_unless_deep, pick_by_test_depth};
 use tests::run_helpers::{FinishedRun, build_run_setup, high_chaos_run, run_to_end, violated_guarantees};
@@ -92,7 +92,7 @@ fn each_keeps_its_guarantees_within_its_fault_model() {
             [("load=on".to_owned(), pick_by_test_depth(1, SEEDS))].into_iter().chain(sizes)
         {
             let run = chaos_run(algorithm, &assignment);
-            for result in (0..seeds).map(|seed| run::sweep::execute_with_seed(&run, seed)) {
+            for result in (0..seeds).map(|seed| run::search::sweep::execute_with_seed(&run, seed)) {
                 let mut problems: Vec<String> =
                     result.violations.iter().map(|it| format!("{}: {}", it.replay, it.sentence)).collect();
                 problems.extend(result.open);

@@ -1,8 +1,8 @@
 //! The budgets for a whole run stop programs that stay within the limits of each single event, and spare a real protocol.
 
 use sim::Time;
-use sim::chaos::ChaosLevel;
-use sim::code::ProgramSource;
+use sim::command::chaos::ChaosLevel;
+use sim::lab::code::ProgramSource;
 use testkit::pick_by_test_depth;
 use tests::run_helpers::{FinishedRun, build_run_setup, run_to_end};
 use yours::LAB;

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use serde_json::{Value as Json, json};
 use sim::Time;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use tests::run_helpers::{build_run_setup, run_to_end};
 use yours::LAB;
 use yours::external::{self, Launcher, Process, ProcessInput, ProcessOutput, ProgramDescription};

@@ -48,7 +48,7 @@ fn a_missed_write_is_undecided_until_the_nodes_have_had_time_to_converge() {
 
         assert_eq!(report.exit_code(), 3, "{settings}");
         assert!(reasons(&report).contains("convergence_time"), "{settings}");
-        assert!(!run::sweep::execute_run_for_sweep(&short).undecided.is_empty(), "{settings}");
+        assert!(!run::search::sweep::execute_run_for_sweep(&short).undecided.is_empty(), "{settings}");
         assert_eq!(execute_run(&run_for(8_000, &program, settings)).exit_code(), 1, "{settings}");
     }
 }

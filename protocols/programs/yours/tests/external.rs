@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use serde_json::{Value as Json, json};
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::lab::RunSetup;
-use sim::timeline_data::OperationOutcome;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::{ProgramSource, Time};
 use tests::run_helpers::{FinishedRun, build_run_setup, high_chaos_run, run_to_end};
 use yours::LAB;

@@ -3,13 +3,13 @@
 use crate::language::{difference, seeded, turn};
 use allocation_counter::AllocationInfo;
 use rhai::{Array, Blob, Dynamic, Engine, FnPtr, ImmutableString, Map};
+use sim::environment::random::KeyedRng;
 use sim::rand::RngExt;
-use sim::random::KeyedRng;
 use std::any::TypeId;
 use std::ops::{Range, RangeInclusive};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use testkit::pick_by_test_depth;
-use yours::program::{Program, STEP_LIMIT_AT_RUN_START};
+use yours::languages::program::{Program, STEP_LIMIT_AT_RUN_START};
 
 /// A function's name and the types of its parameters.
 type Signature = (String, Vec<TypeId>);
@@ -217,7 +217,7 @@ fn no_generated_program_escapes_the_limits() {
     const MAX_ALLOCATIONS_PER_STEP: u64 = 16;
     const MAX_BYTES_PER_STEP: u64 = 1_024;
     let mut engine = Engine::new();
-    yours::host_api::register_host_functions(&mut engine);
+    yours::languages::host_api::register_host_functions(&mut engine);
     let all = signatures(&engine);
     let mut outcomes = Vec::new();
     for (seed, signature) in

@@ -3,12 +3,12 @@
 use crate::drawing::{picture, rows};
 use crate::python::{first_violation, play};
 use run::Run;
-use run::failure_search::{CandidateRunGenerator, SearchGoal};
-use sim::chaos::ChaosLevel;
+use run::search::failure_search::{CandidateRunGenerator, SearchGoal};
+use sim::command::chaos::ChaosLevel;
 use sim::command::{ActorSelector, parse_command, parse_timed_command};
 use sim::lab::ClusterLayout;
-use sim::roster::{ActorIcon, client_ids, node_ids};
-use sim::timeline_data::RoleCategory;
+use sim::lab::roster::{ActorIcon, client_ids, node_ids};
+use sim::trace::timeline_data::RoleCategory;
 use sim::view::ActorStatus;
 use sim::{ActorId, Lab, ProgramSource, Time};
 use std::collections::BTreeSet;

@@ -1,11 +1,11 @@
 //! Errors suggest the fix for Python and JavaScript habits, on the right line. The cases are in `data/hints.txt`.
 
 use sim::Time;
-use sim::chaos::ChaosLevel;
-use sim::code::ProgramSource;
+use sim::command::chaos::ChaosLevel;
+use sim::lab::code::ProgramSource;
 use tests::run_helpers::{build_run_setup, run_to_end};
 use yours::LAB;
-use yours::program::Program;
+use yours::languages::program::Program;
 
 /// The first error of a program whose `start` handler has this body, with its line.
 fn first_error(body: &str) -> Option<String> {

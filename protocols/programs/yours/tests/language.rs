@@ -2,11 +2,11 @@
 
 use rhai::{CallFnOptions, Dynamic, Engine, Map, Scope};
 use sim::ActorId;
-use sim::code::ProgramError;
-use sim::random::{KeyedRng, RandomPurpose};
+use sim::environment::random::{KeyedRng, RandomPurpose};
+use sim::lab::code::ProgramError;
 use std::sync::LazyLock;
-use yours::host_api::HandlerContext;
-use yours::program::Program;
+use yours::languages::host_api::HandlerContext;
+use yours::languages::program::Program;
 
 static RHAI: LazyLock<Engine> = LazyLock::new(|| {
     let mut engine = Engine::new();
@@ -108,14 +108,19 @@ fn a_difference_is_noticed() {
 fn the_functions_can_be_registered_with_rhai() {
     use std::sync::{Arc, Mutex};
     let mut engine = Engine::new();
-    yours::host_api::register_host_functions(&mut engine);
+    yours::languages::host_api::register_host_functions(&mut engine);
     let ast = engine.compile("fn start() { send(others()[0], #{ type: me() }); }").unwrap();
     let turn = Arc::new(Mutex::new(turn()));
-    let options = CallFnOptions::new().with_tag(yours::host_api::RhaiContextTag(Arc::clone(&turn)));
+    let options =
+        CallFnOptions::new().with_tag(yours::languages::host_api::RhaiContextTag(Arc::clone(&turn)));
     engine.call_fn_with_options::<()>(options, &mut Scope::new(), &ast, "start", ()).unwrap();
     let done = &turn.lock().unwrap().done;
-    let [yours::host_api::SideEffectWithLine { deed: yours::host_api::SideEffect::Send { to, body }, .. }] =
-        &done[..]
+    let [
+        yours::languages::host_api::SideEffectWithLine {
+            deed: yours::languages::host_api::SideEffect::Send { to, body },
+            ..
+        },
+    ] = &done[..]
     else {
         panic!("{done:?}")
     };

@@ -1,7 +1,7 @@
 //! Programs are untrusted: any misbehaviour must end in an error message, and affect only the program's own node.
 
-use sim::chaos::ChaosLevel;
-use sim::code::ProgramSource;
+use sim::command::chaos::ChaosLevel;
+use sim::lab::code::ProgramSource;
 use sim::{Lab as _, Time};
 use tests::run_helpers::{FinishedRun, build_run_setup, run_to_end};
 use yours::LAB;

@@ -2,7 +2,7 @@
 
 use crate::python::{first_violation, play};
 use sim::Time;
-use sim::code::ProgramSource;
+use sim::lab::code::ProgramSource;
 use tests::run_helpers::{high_chaos_run, violated_guarantees};
 
 /// In both programs, a node adds an item to its list every 100 ms.

@@ -1,10 +1,10 @@
 //! The lab that an assignment defines: its histories, administrative requests, links, searches and errors.
 
 use run::Run;
-use run::failure_search::{FailureSearch, SearchBudget};
-use sim::chaos::ChaosLevel;
-use sim::timeline_data::OperationOutcome;
+use run::search::failure_search::{FailureSearch, SearchBudget};
+use sim::command::chaos::ChaosLevel;
 use sim::trace::TraceRecorder;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::{LabList, ProgramSource, RunPosition, Time};
 use std::collections::BTreeSet;
 use testkit::pick_by_test_depth;
@@ -103,13 +103,13 @@ fn a_correct_store_is_linearizable_whatever_its_administrators_ask() {
     let successes = played.trace.story.operations.iter().filter(|it| it.outcome == OperationOutcome::Ok);
     assert_eq!(BTreeSet::from_iter(successes.map(|it| it.function)), ["append", "get", "move"].into());
     assert_eq!(played.main_guarantee_verdict(), "linearizable");
-    let exported = run::history::to_json_lines(&played.trace, "kv").unwrap();
+    let exported = run::format::history::to_json_lines(&played.trace, "kv").unwrap();
     assert!(exported.contains("append") && !exported.contains("move"));
     assert_eq!(run.lab().setting_warnings(&run.parameters), [""; 0]);
 
     (run.chaos, run.end) = (ChaosLevel::High, Time::millis(20_000));
     for seed in 0..pick_by_test_depth(3, 100) {
-        let result = run::sweep::execute_with_seed(&run, seed);
+        let result = run::search::sweep::execute_with_seed(&run, seed);
         assert!(result.violations.is_empty() && result.open.is_none(), "seed {seed}");
     }
 }
@@ -223,7 +223,7 @@ fn election_safety_is_claimed_on_request() {
         let run = run_of(LISTS, WORKLOAD, STORE, &[setting], &[]);
         let claims = run.lab().claims(&run.parameters);
         assert_eq!(claims.iter().any(|it| it.guarantee == "one leader a term"), is_claimed);
-        assert_eq!(run::guarantee_status::is_relevant(&run, "one leader a term"), is_claimed);
+        assert_eq!(run::verdict::guarantee_status::is_relevant(&run, "one leader a term"), is_claimed);
     }
 }
 
@@ -234,7 +234,7 @@ fn the_definition_travels_with_a_run() {
     assert_eq!(Run::from_link(&run.to_link(RunPosition::START, None), labs).unwrap().run, run);
     let text = run.to_text(None, None);
     assert_eq!(Run::parse(&text.replace('\n', "\r\n"), labs).unwrap().run, run);
-    assert!(run::sweep::replay_command_line(&run).starts_with("potholes replay "));
+    assert!(run::search::sweep::replay_command_line(&run).starts_with("potholes replay "));
 
     let from_windows = format!("\u{feff}{}", LISTS.replace('\n', " \r\n"));
     assert!(std::ptr::eq(own::load(&from_windows, WORKLOAD).unwrap(), own::load(LISTS, WORKLOAD).unwrap()));

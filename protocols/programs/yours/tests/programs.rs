@@ -1,7 +1,7 @@
 //! Runs the built-in program of every workload under all the faults that it claims to tolerate.
 
 use sim::Lab as _;
-use sim::code::ProgramSource;
+use sim::lab::code::ProgramSource;
 use tests::run_helpers::{assert_guarantees_hold_under_chaos, high_chaos_run, violated_guarantees};
 use yours::LAB;
 
@@ -93,7 +93,7 @@ fn what_learners_get_wrong_is_found() {
 fn an_indefinite_error_leaves_an_addition_open() {
     let verdict = |code: u32| {
         let mut run = high_chaos_run(&LAB);
-        run.chaos = sim::chaos::ChaosLevel::None;
+        run.chaos = sim::command::chaos::ChaosLevel::None;
         run.parameters.assign("nodes=1").unwrap();
         run.parameters.set_code(Some(ProgramSource::new(&format!(
             "fn request(r) {{ this.sum = this.sum ?? 0;
@@ -115,7 +115,7 @@ fn the_sets_traffic_does_not_grow_with_the_run() {
         let setup = tests::run_helpers::build_run_setup(
             &LAB,
             1,
-            sim::chaos::ChaosLevel::None,
+            sim::command::chaos::ChaosLevel::None,
             end,
             &["workload=g-set", "load=off"],
             &adds,

@@ -3,11 +3,11 @@
 use run::Run;
 use run::report::RunExecution;
 use run::story::{Harm, Story};
-use sim::chaos::ChaosLevel;
-use sim::code::{Language, ProgramSource};
+use sim::command::chaos::ChaosLevel;
+use sim::lab::code::{Language, ProgramSource};
 use sim::{ActorId, RunPosition, Time};
 use tests::run_helpers::{FinishedRun, build_run_setup, high_chaos_run, run_to_end, violated_guarantees};
-use yours::program::Program;
+use yours::languages::program::Program;
 use yours::{Fact, LAB};
 
 const ASYNC_STORE: &str = include_str!("data/async_store.py");
@@ -317,7 +317,8 @@ class Node:
     for field in ["cycle = […]", "role = LEADER", "store = 1: 0.5", "votes = [n1 n2]"] {
         assert!(fields.iter().any(|it| it == field), "{fields:?}");
     }
-    let longer_log = (sim::digest::hash_of("log"), sim::compare::FieldComparison::FirstValueAhead);
+    let longer_log =
+        (sim::trace::digest::hash_of("log"), sim::lab::compare::FieldComparison::FirstValueAhead);
     assert!(world.compare_nodes(ActorId::node(2), ActorId::node(1)).unwrap().contains(&longer_log));
 }
 

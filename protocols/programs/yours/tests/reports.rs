@@ -5,12 +5,12 @@ use super::drawing::{picture, rows};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use run::Run;
-use run::failure_search::{FailureSearch, SearchBudget, SearchGoal, Shrinker, run_until_violation};
 use run::report::{RunExecution, execute_run};
+use run::search::failure_search::{FailureSearch, SearchBudget, SearchGoal, Shrinker, run_until_violation};
 use run::story::Story;
 use serde_json::{Value as Json, json};
-use sim::chaos::ChaosLevel;
-use sim::compare::FieldComparison;
+use sim::command::chaos::ChaosLevel;
+use sim::lab::compare::FieldComparison;
 use sim::{ActorId, ProgramSource, Time};
 use tests::run_helpers::{FinishedRun, build_run_setup, run_to_end};
 use yours::LAB;
@@ -165,7 +165,7 @@ fn a_reported_raft_has_roles_logs_and_comparisons() {
         ["stale leader n1 term 1 | x term 1 | (x term 1)", "leader n2 term 2 | snapshot | x term 2"]
     );
     let relations = played.simulation.compare_nodes(ActorId::node(1), ActorId::node(2)).unwrap();
-    assert!(relations.contains(&(sim::digest::hash_of("term"), FieldComparison::FirstValueBehind)));
+    assert!(relations.contains(&(sim::trace::digest::hash_of("term"), FieldComparison::FirstValueBehind)));
     assert_eq!(rows(&picture(&play(&scripted(&lines, &["1s crash @leader"]))).panels[0])[1], "n2 down");
 }
 
@@ -180,7 +180,7 @@ fn a_violation_is_the_only_alarm_even_if_the_program_exits() {
     let alarms = |line| {
         let mut run = scripted(&[(1, 500, line), (1, 500, "exit")], &[]);
         run.end = Time::millis(20_000);
-        let found = run::sweep::execute_run_for_sweep(&run);
+        let found = run::search::sweep::execute_run_for_sweep(&run);
         (execute(&run), found.violations.len() + found.undecided.len())
     };
     let (execution, count) = alarms("violation One vote: n1 voted twice: for n2 and n3");

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use run::Run;
-use run::failure_search::{CandidateRunGenerator, SearchGoal};
+use run::search::failure_search::{CandidateRunGenerator, SearchGoal};
 use sim::{Lab as _, ProgramSource};
 use testkit::pick_by_test_depth;
 use tests::run_helpers::{high_chaos_run, violated_guarantees};

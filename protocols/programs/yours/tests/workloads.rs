@@ -1,7 +1,7 @@
 //! Services, read-only clients, the checks of sets, counters and IDs, and the Kafka rules that apply only without faults.
 
-use sim::chaos::ChaosLevel;
-use sim::code::ProgramSource;
+use sim::command::chaos::ChaosLevel;
+use sim::lab::code::ProgramSource;
 use sim::{Lab as _, Parameters, Time};
 use tests::run_helpers::{
     FinishedRun, assert_guarantees_hold_under_chaos, build_run_setup, parameters_with_overrides, run_to_end,
@@ -33,7 +33,8 @@ fn a_service_stays_reachable_when_the_nodes_are_partitioned() {
     let late =
         played.trace.story.operations.iter().filter(|operation| operation.invoked > Time::millis(1_000));
     assert!(
-        late.filter(|operation| operation.outcome == sim::timeline_data::OperationOutcome::Ok).count() > 5
+        late.filter(|operation| operation.outcome == sim::trace::timeline_data::OperationOutcome::Ok).count()
+            > 5
     );
 }
 
@@ -183,7 +184,7 @@ fn a_request_can_be_selected_by_its_type_or_by_its_operation() {
     let is_delivered = |kind: &str| {
         let commands = [&format!("1ms drop next 1 c1->n1 {kind}"), "10ms broadcast c1 7", "3s redraw 1"];
         let played = run(code, 2, &["workload=broadcast", "load=off"], &commands);
-        played.trace.story.operations[0].outcome == sim::timeline_data::OperationOutcome::Ok
+        played.trace.story.operations[0].outcome == sim::trace::timeline_data::OperationOutcome::Ok
     };
     assert_eq!(["broadcast", "add", "read"].map(is_delivered), [false, false, true]);
 }

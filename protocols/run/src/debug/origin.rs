@@ -9,8 +9,8 @@ use super::{
     Anchor, Condition, Key, Location, Operand, Path, Position, Provenance, Query, Recording, Replay, Root,
     SendCall, SourceLine, Tree, message, read,
 };
-use sim::timeline_data::MessageOutcome;
 use sim::trace::EventKind;
+use sim::trace::timeline_data::MessageOutcome;
 use sim::{ActorId, EventId, MessageId, OperationId, Time};
 use std::sync::Arc;
 use std::task::{Poll, ready};

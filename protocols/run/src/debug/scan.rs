@@ -3,8 +3,8 @@
 use super::replay::event_count;
 use super::{Cause, Change, History, Path, Position, Recording, Replay, Root, Tree, changed_paths};
 use sim::rules::RuleFiring;
-use sim::timeline_data::TimelineActorState;
 use sim::trace::EventKind;
+use sim::trace::timeline_data::TimelineActorState;
 use sim::{ActorId, EventId, Running, Trace};
 use std::ops::Range;
 

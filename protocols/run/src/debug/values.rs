@@ -2,8 +2,8 @@
 
 use super::replay::event_count;
 use super::{Key, Path, Printed, Recording, Replay, Root, Tree, read};
-use sim::timeline_data::MessageOutcome;
 use sim::trace::EventKind;
+use sim::trace::timeline_data::MessageOutcome;
 use sim::{ActorId, EventId, MessageId, Running};
 
 /// A part of a state, a disk or a message.

@@ -4,7 +4,7 @@ mod path;
 
 use super::scan::{Reading, Scan};
 use super::{EvaluationError, Expression, History, Query, Recording, Replay, Root, Tree, TreeWriter};
-use crate::explanation::TraceExplainer;
+use crate::explain::explanation::TraceExplainer;
 use path::PathExpression;
 use sim::{ActorId, EventId, Running};
 use std::fmt;

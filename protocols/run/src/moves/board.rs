@@ -4,17 +4,17 @@ use super::{
     ActorCard, ActorState, Board, Caveat, Field, InboxMessage, Message, Move, MoveKind, PlayedMove, Timer,
     wording,
 };
-use crate::blame::{equivalent_fault, is_command_tolerated};
+use crate::verdict::blame::{equivalent_fault, is_command_tolerated};
+use sim::command::moves::{
+    Lateness, ModeCommand, Obstacle, Waiting, WaitingMessage, WaitingTimer, only_chooses_order,
+};
 use sim::command::{ActorSelector, Command};
 use sim::ids::EventId;
 use sim::lab::{FaultClass, Lab, Running};
-use sim::moves::{
-    Lateness, ModeCommand, Obstacle, Waiting, WaitingMessage, WaitingTimer, only_chooses_order,
-};
 use sim::names::{DisplayNames, NameKind};
 use sim::time::RunPosition;
-use sim::timeline_data::MessageOutcome;
 use sim::trace::Trace;
+use sim::trace::timeline_data::MessageOutcome;
 use sim::view::{ActorStatus, ActorView, ClusterView, InFlightMessageView};
 
 /// Turns commands into [`Move`]s at one moment of a run.
@@ -155,12 +155,12 @@ impl Message {
 /// The moves since the mode began, among the first `event_count` events, which must end in the mode.
 pub(crate) fn played_moves(trace: &Trace, names: DisplayNames, event_count: EventId) -> Vec<PlayedMove> {
     let marks = &trace.story.marks[..trace.story.marks.partition_point(|mark| mark.event < event_count)];
-    let entry = marks.iter().rposition(|mark| sim::moves::record(trace, mark.event).is_none());
+    let entry = marks.iter().rposition(|mark| sim::command::moves::record(trace, mark.event).is_none());
     let played = marks[entry.map_or(0, |index| index + 1)..].iter().filter_map(|mark| {
         let command = mark.command()?;
         let mut sentence = wording::describe(names, &command).1;
-        let arrow =
-            sim::moves::record(trace, mark.event).and_then(|record| trace.story.arrow(record.message?));
+        let arrow = sim::command::moves::record(trace, mark.event)
+            .and_then(|record| trace.story.arrow(record.message?));
         let is_lost =
             arrow.is_some_and(|arrow| arrow.end == MessageOutcome::ReceiverDown && arrow.ended == mark.at);
         if is_lost && matches!(command, Command::Deliver(_)) {

@@ -1,6 +1,6 @@
 //! Move mode ("be the network"): what waits at each actor, the moves on offer, and what a move would do.
 //!
-//! [`sim::moves`] has the mode's rules. A [`Playback`](crate::Playback) has these methods for it:
+//! [`sim::command::moves`] has the mode's rules. A [`Playback`](crate::Playback) has these methods for it:
 //!
 //! | method | result |
 //! |-|-|
@@ -20,7 +20,7 @@ mod schedule;
 mod wording;
 
 pub use schedule::{parse_script_command, place_moves};
-pub use sim::moves::{Granularity, ModeCommand, Obstacle};
+pub use sim::command::moves::{Granularity, ModeCommand, Obstacle};
 pub use wording::{describe_command, describe_executed};
 
 pub(crate) use board::{MoveMaker, played_moves};
@@ -30,7 +30,7 @@ pub(crate) use schedule::{commands_with_move, random_faults};
 use sim::command::Command;
 use sim::ids::{ActorId, EventId, MessageId, OperationId};
 use sim::time::{RunPosition, Span};
-use sim::timeline_data::{OperationOutcome, Role};
+use sim::trace::timeline_data::{OperationOutcome, Role};
 use sim::view::ActorStatus;
 
 /// Everything that waits for a move.

@@ -1,14 +1,14 @@
 //! Previews a move by making it on a copy of the simulation.
 
 use super::{ActorChange, ActorState, Message, Preview, ReportedFact, Response, Violation};
-use crate::history::find_operation;
-use crate::responses::last_response;
+use crate::explain::responses::last_response;
+use crate::format::history::find_operation;
 use sim::command::{Command, TimedCommand};
 use sim::ids::MessageId;
 use sim::lab::{Lab, Running};
 use sim::names::DisplayNames;
 use sim::time::RunPosition;
-use sim::timeline_data::OperationRecord;
+use sim::trace::timeline_data::OperationRecord;
 use sim::trace::{HistoryStep, Trace, TraceRecorder};
 use sim::view::ClusterView;
 
@@ -30,7 +30,8 @@ pub(crate) fn preview(
     trace.truncate(fork.events(), MessageId(0), fork.moment().at);
 
     let timed = TimedCommand::new(at, command);
-    let position = if sim::moves::is_on_after(true, &timed) { RunPosition::end_of(at.at) } else { at };
+    let position =
+        if sim::command::moves::is_on_after(true, &timed) { RunPosition::end_of(at.at) } else { at };
     fork.add_commands(std::slice::from_ref(&timed));
     fork.advance(position, u64::MAX, &mut TraceRecorder::for_trace(&mut trace));
     let after = fork.view();
@@ -51,7 +52,7 @@ pub(crate) fn preview(
         command: timed.command,
         position,
         actor: handler.or_else(|| Some(trace.facts.get(0)?.actor)),
-        message: sim::moves::record(&trace, mark.event)?.message,
+        message: sim::command::moves::record(&trace, mark.event)?.message,
         no_effect: mark.nothing_to_do.then(|| mark.why.to_string()),
         changes: changes(&before, &after, lab.names()),
         facts: facts.collect(),

@@ -1,11 +1,11 @@
 //! Gives moves their times in a run's list of commands, and postpones the scripted commands that wait for them.
 
+use crate::format::text_format::{ParseRunErrorKind, parse_timed_command};
 use crate::run::{DEFAULT_MAX_EVENTS, Run};
-use crate::text_format::{ParseRunErrorKind, parse_timed_command};
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
+use sim::command::moves::{ModeCommand, ends_in_mode, is_on_after, with_mode};
 use sim::command::{TimedCommand, parse_command};
 use sim::lab::{RunSetup, StopReason};
-use sim::moves::{ModeCommand, ends_in_mode, is_on_after, with_mode};
 use sim::time::{RunPosition, Span};
 use sim::trace::TraceRecorder;
 

@@ -1,12 +1,12 @@
 //! The words for moves.
 
 use super::{Caveat, MoveKind};
+use sim::command::moves::{ModeCommand, split_timer};
 use sim::command::{ActorSelector, Command, MessageSelector};
 use sim::kit::capitalized;
-use sim::moves::{ModeCommand, split_timer};
 use sim::names::{DisplayNames, NameKind};
-use sim::timeline_data::ExecutedCommand;
 use sim::trace::Trace;
+use sim::trace::timeline_data::ExecutedCommand;
 use std::fmt;
 
 impl fmt::Display for Caveat {
@@ -76,7 +76,7 @@ pub fn describe_command(names: DisplayNames, command: &Command, is_move: bool) -
 
 /// Like [`describe_command`], for a command in `trace`.
 pub fn describe_executed(trace: &Trace, mark: &ExecutedCommand) -> String {
-    match sim::moves::record(trace, mark.event).and_then(|_| mark.command()) {
+    match sim::command::moves::record(trace, mark.event).and_then(|_| mark.command()) {
         Some(command) => describe_command(trace.names(), &command, true),
         None => mark.describe(trace.names()),
     }

@@ -5,12 +5,12 @@
 
 use super::own_setup::OwnSetup;
 use super::{Playback, ShownMomentCache};
-use crate::live_checker::LiveChecker;
+use crate::format::text_format::MAX_RUN_TEXT_BYTES;
 use crate::run::{MAX_COMMANDS, Run, enabled_commands};
-use crate::text_format::MAX_RUN_TEXT_BYTES;
-use sim::code::ProgramSource;
+use crate::verdict::live_checker::LiveChecker;
 use sim::command::{Command, CommandError, TimedCommand};
-use sim::parameter::ParameterError;
+use sim::lab::code::ProgramSource;
+use sim::lab::parameter::ParameterError;
 use sim::time::{RunPosition, Time};
 use sim::trace::{Trace, TraceRecorder};
 use std::sync::Arc;
@@ -163,7 +163,7 @@ impl Playback {
             self.save_branch_position();
         }
         let timed = TimedCommand::new(at, command);
-        let is_in_mode_after = sim::moves::is_on_after(move_position.is_some(), &timed);
+        let is_in_mode_after = sim::command::moves::is_on_after(move_position.is_some(), &timed);
         let commands = if move_position.is_some() || is_in_mode_after {
             crate::moves::commands_with_move(&self.run.commands, ran, timed)
         } else {
@@ -367,7 +367,7 @@ impl Playback {
     pub fn set_end_time(&mut self, end: Time) {
         let mut run = self.run.clone();
         run.end = end.clamp(Time(1), crate::run::MAX_RUN_LENGTH);
-        if run.chaos == sim::chaos::ChaosLevel::None {
+        if run.chaos == sim::command::chaos::ChaosLevel::None {
             self.run.end = run.end;
             self.switch_to_run(run);
         } else {
@@ -376,7 +376,7 @@ impl Playback {
     }
 
     /// Changes the chaos level, restarting the run on a new branch.
-    pub fn set_chaos(&mut self, chaos: sim::chaos::ChaosLevel) {
+    pub fn set_chaos(&mut self, chaos: sim::command::chaos::ChaosLevel) {
         let mut run = self.run.clone();
         run.chaos = chaos;
         self.replace_run(run, &format!("chaos {chaos}"), true);
@@ -420,7 +420,7 @@ impl Playback {
         let same_start = run.parameters == self.run.parameters
             && (run.seed, run.chaos) == (self.run.seed, self.run.chaos)
             && (run.end_without_moves() == self.run.end_without_moves()
-                || run.chaos == sim::chaos::ChaosLevel::None);
+                || run.chaos == sim::command::chaos::ChaosLevel::None);
         let commands: Arc<[TimedCommand]> = enabled_commands(&run.commands).into();
         self.view();
         self.run = run;
@@ -562,7 +562,7 @@ impl Playback {
             self.branches.push(created_branch.clone());
         }
         self.restore_branch_and_run(&edit.branch_run_after_edit);
-        if sim::moves::ends_in_mode(&self.run.commands) {
+        if sim::command::moves::ends_in_mode(&self.run.commands) {
             // Playing does not lead to the move that is redone, so go there.
             self.seek(RunPosition::end_of(self.run.end));
         }

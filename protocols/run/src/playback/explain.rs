@@ -1,15 +1,15 @@
 //! Explains the displayed moment: the actors' roles, the lab's diagram, and the rules that fired.
 
 use sim::ids::EventId;
-use sim::roster::Roster;
+use sim::lab::roster::Roster;
 use sim::rules::RuleFiring;
 use sim::time::RunPosition;
-use sim::timeline_data::MessageArrow;
 use sim::trace::EventKind;
+use sim::trace::timeline_data::MessageArrow;
 use sim::whiteboard::{TraceSoFar, Violation, Whiteboard};
 
 use super::{MAX_EXPLANATION_REPLAY_EVENTS, Playback};
-use crate::explanation::ExplanationStep;
+use crate::explain::explanation::ExplanationStep;
 
 impl Playback {
     /// Each actor's function in the lab, such as broker or consumer.
@@ -38,7 +38,7 @@ impl Playback {
         // Settings such as a slow network exceed the usual time limit, and the picture should not stop for that.
         let id = harm.guarantee().filter(|id| {
             *id != "progress"
-                || !matches!(harm.promised, crate::guarantee_status::GuaranteeOfferStatus::No(_))
+                || !matches!(harm.promised, crate::verdict::guarantee_status::GuaranteeOfferStatus::No(_))
         })?;
         let proof = self.guarantee_statuses().iter().find(|status| status.guarantee == id);
         let operations = proof.and_then(|status| status.broken.as_ref()).map_or(&[][..], |it| &it.operations);
@@ -89,7 +89,7 @@ impl Playback {
     /// from the previous keyframe.
     pub fn executed_program_lines(&self, event: EventId) -> Vec<u32> {
         let lines = self.rules_fired_in(event).into_iter().flat_map(|it| it.executed_program_line_numbers);
-        sim::ordered::SortedSet::from_iter(lines).into_iter().collect()
+        sim::collections::ordered::SortedSet::from_iter(lines).into_iter().collect()
     }
 
     /// Returns a record of each protocol rule that an actor applied during `event`. This replays the run from the previous

@@ -49,7 +49,7 @@ impl Playback {
 
     /// Returns the time and event at which the named guarantee or invariant was violated, up to the moment shown.
     pub fn violation_time_and_event(&self, guarantee: &str) -> Option<(Time, EventId)> {
-        crate::guarantee_status::violation_time_and_event(
+        crate::verdict::guarantee_status::violation_time_and_event(
             &self.run,
             &self.trace,
             &self.checker,

@@ -36,28 +36,28 @@ pub use edit::{IssuedCommand, RunEditError, TimelineBranch};
 pub use keyframes::{DEFAULT_MEMORY_BUDGET_BYTES, EVENTS_PER_KEYFRAME};
 pub use seek::{PlaybackProgress, SignificantEventKind};
 
-use crate::blame;
-use crate::counterfactual::CounterfactualCauses;
-use crate::explanation::{ExplanationStep, TraceExplainer};
-use crate::failure_search::SearchGoal;
-use crate::guarantee_status::{
+use crate::explain::counterfactual::CounterfactualCauses;
+use crate::explain::explanation::{ExplanationStep, TraceExplainer};
+use crate::run::{ParsedRun, Run, enabled_commands, short_digest};
+use crate::search::failure_search::SearchGoal;
+use crate::story::{self, Harm, Task, Violated};
+use crate::verdict::blame;
+use crate::verdict::guarantee_status::{
     GuaranteeStatus, GuaranteeViolation, InvariantGuaranteeStatus, ViolationCause,
 };
-use crate::ineffective_commands::{IncompleteCommand, IneffectiveCommand};
-use crate::live_checker::{Counterexample, LiveChecker, LiveVerdict};
-use crate::outage::Outage;
-use crate::run::{ParsedRun, Run, enabled_commands, short_digest};
-use crate::story::{self, Harm, Task, Violated};
+use crate::verdict::ineffective_commands::{IncompleteCommand, IneffectiveCommand};
+use crate::verdict::live_checker::{Counterexample, LiveChecker, LiveVerdict};
+use crate::verdict::outage::Outage;
 use edit::UndoEntry;
 use keyframes::Keyframes;
 use sim::command::{Command, TimedCommand};
 use sim::ids::{ActorId, EventId, OperationId};
+use sim::lab::parameter::Parameters;
+use sim::lab::roster::Roster;
 use sim::lab::{Invariant, InvariantMode, InvariantStatus, Lab, MeasureSpec, Running};
-use sim::parameter::Parameters;
 use sim::protocol::DecisionNote;
-use sim::roster::Roster;
 use sim::time::{RunPosition, Time};
-use sim::timeline_data::TimelineData;
+use sim::trace::timeline_data::TimelineData;
 use sim::trace::{EventKind, Trace, TraceRecorder};
 use sim::view::ClusterView;
 use sim::whiteboard::Whiteboard;
@@ -116,7 +116,7 @@ pub struct Playback {
     last_search_without_violation: Option<(Parameters, u64)>,
     /// The commands that stay in the run when an earlier command is issued.
     fixed_commands: Vec<TimedCommand>,
-    pub(crate) order_check: Option<crate::order_check::OrderCheck>,
+    pub(crate) order_check: Option<crate::search::order_check::OrderCheck>,
 }
 
 /// Results that are computed on first use for the current playback position, such as the cluster view and the guarantees'
@@ -174,7 +174,7 @@ impl Playback {
             latest_simulation: start.fork(),
             latest_simulated_moment: RunPosition::START,
             trace: Trace::default(),
-            trace_version: sim::digest::hash_of(&run.to_text(None, None)),
+            trace_version: sim::trace::digest::hash_of(&run.to_text(None, None)),
             keyframes: Keyframes::new(start),
             forked_shown_simulation: None,
             shown_moment: RunPosition::START,
@@ -432,7 +432,7 @@ impl Playback {
     /// settings come first.
     pub fn guarantee_statuses(&self) -> &[GuaranteeStatus] {
         self.shown_moment_cache.guarantee_statuses.get_or_init(|| {
-            crate::guarantee_status::guarantee_statuses(
+            crate::verdict::guarantee_status::guarantee_statuses(
                 self.run(),
                 &self.trace,
                 &self.checker,
@@ -478,12 +478,17 @@ impl Playback {
     /// scheduled after the end.
     pub fn ineffective_commands(&self) -> Vec<IneffectiveCommand> {
         let ended = self.shown_moment >= RunPosition::end_of(self.run.end);
-        crate::ineffective_commands::ineffective_commands(&self.run, &self.trace, self.shown_moment, ended)
+        crate::verdict::ineffective_commands::ineffective_commands(
+            &self.run,
+            &self.trace,
+            self.shown_moment,
+            ended,
+        )
     }
 
     /// Returns the commands that were accepted, but have failed or are unfinished at the moment shown.
     pub fn incomplete_commands(&self) -> Vec<IncompleteCommand> {
-        crate::ineffective_commands::incomplete_commands(&self.trace, self.view().events)
+        crate::verdict::ineffective_commands::incomplete_commands(&self.trace, self.view().events)
     }
 
     /// Returns the outage at the current playback position, if there is one. In an outage, clients have been waiting for a
@@ -492,7 +497,7 @@ impl Playback {
         let seen = self
             .shown_moment_cache
             .outage
-            .get_or_init(|| crate::outage::current_outage(&self.trace, self.shown_moment.at));
+            .get_or_init(|| crate::verdict::outage::current_outage(&self.trace, self.shown_moment.at));
         seen.as_ref()
     }
 
@@ -514,7 +519,7 @@ impl Playback {
     /// Whether a violation of the invariant with the ID `invariant` at `event` fails the run. It does, unless that ID also names
     /// a guarantee that the lab does not promise under the settings used up to `event`.
     pub fn violation_counts_as_failure(&self, invariant: &str, event: EventId) -> bool {
-        crate::guarantee_status::is_violation_a_failure(&self.run, &self.trace, invariant, event)
+        crate::verdict::guarantee_status::is_violation_a_failure(&self.run, &self.trace, invariant, event)
     }
 
     /// Returns whether the named invariant is guaranteed at the moment shown, guaranteed only once the faults have healed, or not
@@ -555,9 +560,12 @@ impl Playback {
             standings.find(|(i, _)| i.name == guarantee).and_then(|(_, s)| s.broken.map(|(event, ..)| event))
         };
         match broken.or_else(invariant) {
-            Some(event) => {
-                crate::guarantee_status::attribute_violation(&self.run, &self.trace, guarantee, event)
-            }
+            Some(event) => crate::verdict::guarantee_status::attribute_violation(
+                &self.run,
+                &self.trace,
+                guarantee,
+                event,
+            ),
             None => ViolationCause::NoViolation,
         }
     }

@@ -3,8 +3,8 @@
 use super::{IssuedCommand, Playback, RunEditError};
 use crate::moves::{self, Board, Move, MoveMaker, PlayedMove, Preview};
 use crate::on_demand;
+use sim::command::moves::{Granularity, ModeCommand, WaitingTimer};
 use sim::command::{Command, TimedCommand};
-use sim::moves::{Granularity, ModeCommand, WaitingTimer};
 use sim::time::{RunPosition, Time};
 use sim::trace::TraceRecorder;
 

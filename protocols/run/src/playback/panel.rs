@@ -5,8 +5,8 @@ use sim::kit::join_as_prose_list;
 use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Panel, PanelRequest, TokenRing, TraceSoFar};
 
 use super::Playback;
-use crate::history_figure;
-use crate::scene::PanelSpec;
+use crate::pictures::history_figure;
+use crate::pictures::scene::PanelSpec;
 
 impl Playback {
     /// Every panel that a scene can ask for at the moment shown.

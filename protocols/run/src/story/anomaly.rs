@@ -1,7 +1,7 @@
 //! Tells stale reads from other anomalies in the proof of a violation.
 
 use check::names::Guarantee;
-use sim::timeline_data::{OperationOutcome, OperationRecord, Value};
+use sim::trace::timeline_data::{OperationOutcome, OperationRecord, Value};
 
 /// Returns a better name for the anomaly in the counterexample `proof`, or `None` if the usual name for violating this guarantee
 /// fits. The only such case is a read of a value that nobody wrote: it violates every consistency model, but is neither stale nor

@@ -2,11 +2,11 @@
 
 use super::failure::Failure;
 use super::steps::{Beat, Narrator, Purpose};
-use crate::explanation::TraceExplainer;
+use crate::explain::explanation::TraceExplainer;
 use sim::command::{ActorSelector, Command, TimedCommand};
 use sim::ids::EventId;
 use sim::time::Span;
-use sim::timeline_data::{ExecutedCommand, MessageOutcome};
+use sim::trace::timeline_data::{ExecutedCommand, MessageOutcome};
 
 /// How many earlier messages a message's latency is compared with.
 const SAMPLE: usize = 200;

@@ -7,8 +7,8 @@ use super::harm::opening_of;
 use super::mechanism::{Misfire, pseudocode_diff};
 use super::steps::{Beat, Purpose, polish};
 use super::{Conditions, Mechanism, Story};
-use crate::guarantee_status::ViolationCause;
-use crate::scene::Mark;
+use crate::pictures::scene::Mark;
+use crate::verdict::guarantee_status::ViolationCause;
 use sim::command::TimedCommand;
 use sim::kit::{join_as_prose_list, pluralize};
 use sim::names::{Name, NameKind};
@@ -240,7 +240,7 @@ impl Conclusion<'_> {
         // A scripted failure always depends on its timing.
         let notable = settings.iter().filter(|set| !TIMING_SETTINGS.iter().any(|id| set.starts_with(id)));
         parts.extend(notable.map(|set| format!("`{}`", names.format_setting_with_aliases(set))));
-        let has_moves = sim::moves::with_mode(&run.commands)
+        let has_moves = sim::command::moves::with_mode(&run.commands)
             .any(|(timed, is_move)| is_move && timed.at.at <= self.minimal.harm.at);
         let opening = match (faults.is_empty() && untested.is_empty(), has_moves) {
             (true, false) => Some("It needs no fault."),

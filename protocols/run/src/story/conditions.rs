@@ -9,13 +9,13 @@ use super::failure::Failure;
 use super::fix::{Change, SCENARIO_SETTINGS, TIMING_SETTINGS};
 use super::harm::Harm;
 use super::reruns::{Rerun, Reruns};
-use crate::failure_search::delta_debugging::Chunk;
-use crate::guarantee_status::{ViolationCause, attribute_violation};
-use crate::history::find_operation;
+use crate::format::history::find_operation;
 use crate::run::Run;
+use crate::search::failure_search::delta_debugging::Chunk;
+use crate::verdict::guarantee_status::{ViolationCause, attribute_violation};
+use sim::command::moves::{ModeCommand, only_chooses_order, with_mode};
 use sim::command::{ActorSelector, Command, TimedCommand};
-use sim::moves::{ModeCommand, only_chooses_order, with_mode};
-use sim::parameter::{Parameter, ParameterKind};
+use sim::lab::parameter::{Parameter, ParameterKind};
 use sim::time::{Span, Time};
 use std::collections::VecDeque;
 
@@ -91,7 +91,7 @@ fn select_commands(run: &Run, is_kept: impl Fn(usize, &TimedCommand) -> bool) ->
 
 pub(super) fn without_faults(run: &Run) -> Run {
     let mut run = run.clone();
-    run.chaos = sim::chaos::ChaosLevel::None;
+    run.chaos = sim::command::chaos::ChaosLevel::None;
     run.commands = select_commands(&run, |_, timed| is_request(&timed.command));
     run
 }

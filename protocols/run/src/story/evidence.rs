@@ -6,7 +6,7 @@ use super::reruns::Reruns;
 use crate::sorting::SharedSort;
 use sim::ids::{EventId, MessageId};
 use sim::rules::RuleFiring;
-use sim::subject::MessageContents;
+use sim::trace::subject::MessageContents;
 
 /// A program's message that is longer than this is told without its body.
 const MAX_BODY_BYTES: usize = 4_000;

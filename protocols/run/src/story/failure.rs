@@ -4,15 +4,17 @@ use super::conditions::{is_request, with_givens};
 use super::fix::Remedy;
 use super::harm::{Harm, HarmKind, Violated};
 use super::reruns::Rerun;
-use crate::blame::guarantee_applies_only_after_healing;
-use crate::history::find_operation;
+use crate::format::history::find_operation;
 use crate::run::Run;
+use crate::verdict::blame::guarantee_applies_only_after_healing;
 use sim::command::TimedCommand;
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::names::{Name, NameKind};
-use sim::subject::Subject;
 use sim::time::{RunPosition, Time};
-use sim::timeline_data::{ExecutedCommand, MessageArrow, OperationOutcome, RoleCategory, TimelineActorState};
+use sim::trace::subject::Subject;
+use sim::trace::timeline_data::{
+    ExecutedCommand, MessageArrow, OperationOutcome, RoleCategory, TimelineActorState,
+};
 use sim::trace::{EventKind, Trace};
 
 /// A run with more faults than this, and with requests that no command asks for, can fail in many unrelated ways.

@@ -11,16 +11,16 @@ use super::replay::Replay;
 use super::reruns::{Rerun, Reruns};
 use super::steps::{Beat, Narrator, Purpose};
 use super::topic::MAX_FACTS_READ;
-use crate::explanation::TraceExplainer;
-use crate::loss_cause::MessageLossCauseFinder;
+use crate::explain::explanation::TraceExplainer;
+use crate::explain::loss_cause::MessageLossCauseFinder;
 use crate::sorting::SharedSort;
+use sim::collections::ordered::SortedSet;
 use sim::command::{ActorSelector, Command, LinkSelector, TimedCommand};
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::kit::{join_as_prose_list, pluralize};
 use sim::names::NameKind;
-use sim::ordered::SortedSet;
 use sim::time::{Span, Time};
-use sim::timeline_data::{
+use sim::trace::timeline_data::{
     ActorStatePeriod, ExecutedCommand, MessageArrow, Role, RoleCategory, TimelineActorState,
 };
 use sim::trace::{FactRecord, Trace};

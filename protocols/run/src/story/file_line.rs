@@ -1,7 +1,7 @@
 //! A line of a program, numbered as the learner's editor numbers it.
 
 use serde::Serialize;
-use sim::code::files::{self, Location};
+use sim::lab::code::files::{self, Location};
 
 /// An owned [`Location`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -3,13 +3,13 @@
 use super::conditions::{assignment, changed_settings, is_valid};
 use super::harm::Harm;
 use super::reruns::{Rerun, Reruns};
-use crate::blame;
-use crate::guarantee_status::{ViolationCause, attribute_violation};
 use crate::run::Run;
 use crate::sorting::SharedSort;
+use crate::verdict::blame;
+use crate::verdict::guarantee_status::{ViolationCause, attribute_violation};
 use sim::command::Command;
 use sim::lab::Pothole;
-use sim::parameter::{ParameterKind, ParameterValue};
+use sim::lab::parameter::{ParameterKind, ParameterValue};
 use sim::trace::Trace;
 
 /// Changing one of these settings moves every event a little, which can avoid a failure without fixing anything.

@@ -3,23 +3,25 @@
 
 use super::anomaly;
 use super::topic::{subjects_of_facts, subjects_of_operation};
-use crate::blame::guarantee_applies_only_after_healing;
-use crate::breach::GuaranteeViolation;
-use crate::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus, ViolationCause, attribute_violation};
-use crate::guarantees;
-use crate::history::find_operation;
-use crate::outage;
+use crate::format::history::find_operation;
 use crate::run::Run;
+use crate::verdict::blame::guarantee_applies_only_after_healing;
+use crate::verdict::breach::GuaranteeViolation;
+use crate::verdict::guarantee_status::{
+    GuaranteeOfferStatus, GuaranteeStatus, ViolationCause, attribute_violation,
+};
+use crate::verdict::guarantees;
+use crate::verdict::outage;
 use check::names::Guarantee;
+use sim::collections::ordered::SortedSet;
 use sim::command::Command;
 use sim::ids::{EventId, OperationId};
 use sim::lab::Lab;
 use sim::names::{Name, NameKind};
-use sim::ordered::SortedSet;
-use sim::subject::{CompletedAt, Subject, subjects_of};
 use sim::time::{Span, Time};
-use sim::timeline_data::{OperationOutcome, OperationRecord, RoleCategory, TimelineActorState, Value};
 use sim::trace::Trace;
+use sim::trace::subject::{CompletedAt, Subject, subjects_of};
+use sim::trace::timeline_data::{OperationOutcome, OperationRecord, RoleCategory, TimelineActorState, Value};
 
 /// A cluster has no stable leader if it elects this many in [`CHURN_PERIOD`] without any new fault.
 const CHURN_LEADERS: usize = 5;
@@ -206,7 +208,7 @@ impl Harm {
                     ""
                 },
                 violation.at.since(request.invoked).rounded(),
-                match crate::blame::commands_that_took_effect(trace, violation.event)
+                match crate::verdict::blame::commands_that_took_effect(trace, violation.event)
                     .iter()
                     .any(|it| matches!(it.0, Command::Lie { .. }))
                 {

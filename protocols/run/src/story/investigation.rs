@@ -11,11 +11,11 @@ use super::reruns::{Meter, Reruns};
 use super::steps::Narrator;
 use super::topic::{RELATED, subjects_of_facts};
 use super::{Fix, SmallerRun, Story, faults, fix, program};
-use crate::counterfactual::CounterfactualCauses;
-use crate::explanation::{ExplanationStep, TraceExplainer};
-use crate::failure_search::{SearchGoal, expand_random_faults_to_commands};
+use crate::explain::counterfactual::CounterfactualCauses;
+use crate::explain::explanation::{ExplanationStep, TraceExplainer};
 use crate::run::{Run, enabled_commands};
-use sim::chaos::ChaosLevel;
+use crate::search::failure_search::{SearchGoal, expand_random_faults_to_commands};
+use sim::command::chaos::ChaosLevel;
 use sim::command::{Command, LinkSelector, TimedCommand};
 use sim::ids::EventId;
 use sim::kit::pluralize;
@@ -95,7 +95,8 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
     // The fix is the most useful finding, so it gets its share of the budget first.
     let mut remedy = fix::find(&reruns.share(25), &original.run, &original.trace, &original.harm).await;
     if let Some(remedy) = &remedy {
-        let diverges_at = crate::compare::first_divergence(&original.trace, &remedy.rerun.trace, EventId(0));
+        let diverges_at =
+            crate::explain::compare::first_divergence(&original.trace, &remedy.rerun.trace, EventId(0));
         let (set, diverges_at) = (remedy.change.assignment(&run), diverges_at.map_or(harm.at, |it| it.at));
         story.fix = Some(Fix {
             set,
@@ -108,7 +109,7 @@ pub(super) async fn investigate(run: Run, harm: Harm, card: RuleCard, meter: Arc
         conditions::minimize(reruns.share(60), &original, margin, remedy.as_ref().map(|it| it.change)).await;
 
     let total_faults = original.fault_count();
-    let faults_left = sim::moves::without_ordering_moves(&minimal.run.commands)
+    let faults_left = sim::command::moves::without_ordering_moves(&minimal.run.commands)
         .filter(|timed| !is_request(&timed.command))
         .count();
     if !minimal.is_proved && faults_left - minimal.untested.len().min(faults_left) > MAX_UNSETTLED_FAULTS {

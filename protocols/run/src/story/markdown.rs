@@ -1,11 +1,11 @@
 //! Exports a story as Markdown, with a Mermaid sequence diagram of the messages that its steps depend on.
 
 use super::Story;
-use crate::export::mermaid::escape_mermaid_text;
+use crate::format::export::mermaid::escape_mermaid_text;
 use crate::run::Run;
 use crate::sorting::SharedSort;
+use sim::collections::ordered::SortedSet;
 use sim::ids::ActorId;
-use sim::ordered::SortedSet;
 use sim::time::RunPosition;
 use std::fmt::Write as _;
 

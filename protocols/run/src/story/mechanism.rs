@@ -13,15 +13,15 @@ use super::replay::{MAX_EXPLAINED_EVENTS, Replay};
 use super::reruns::Reruns;
 use super::steps::Narrator;
 use super::topic::subjects_of_facts;
-use crate::causal_cone::compute_causal_past;
-use crate::guarantee_status::{ViolationCause, attribute_violation};
+use crate::explain::causal_cone::compute_causal_past;
 use crate::run::Run;
 use crate::sorting::SharedSort;
+use crate::verdict::guarantee_status::{ViolationCause, attribute_violation};
 use sim::command::{Command, TimedCommand};
 use sim::ids::EventId;
 use sim::rules::{Rule, RuleCard, RuleFiring};
-use sim::subject::Subject;
 use sim::time::{RunPosition, Span, Time};
+use sim::trace::subject::Subject;
 use std::cmp::Reverse;
 
 /// A violation this soon after the original one counts as the same, merely delayed.

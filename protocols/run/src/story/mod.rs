@@ -19,7 +19,7 @@
 //! | `scene` | How is it drawn? |
 //! | `hints` | Which line of a learner's program is likely to be wrong? |
 //!
-//! A lab's sentences are only ever output. Events are chosen by their [subjects](sim::subject), their causal order and the reruns.
+//! A lab's sentences are only ever output. Events are chosen by their [subjects](sim::trace::subject), their causal order and the reruns.
 
 pub mod anomaly;
 mod arrivals;
@@ -50,10 +50,10 @@ pub(crate) use investigation::counterfactual_causes;
 pub(crate) use reruns::{Meter, Task};
 
 use crate::debug::Position;
+use crate::pictures::scene::Scene;
 use crate::run::Run;
-use crate::scene::Scene;
 use serde::Serialize;
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::ids::{ActorId, EventId};
 use sim::rules::RuleCard;
 use sim::time::{RunPosition, Time};

@@ -1,9 +1,9 @@
 //! Simulates changed runs within a budget, and tells whether each still fails in the same way.
 
 use super::harm::{Harm, HarmKind, Violated};
-use crate::guarantees::reported_name;
 use crate::report::RunExecution;
 use crate::run::Run;
+use crate::verdict::guarantees::reported_name;
 use sim::time::Time;
 use sim::trace::Trace;
 use std::pin::Pin;
@@ -240,7 +240,9 @@ impl Reruns {
         let (is_whole, mut recorded) = (execution.stop_reason().is_none(), execution.into_trace());
         let mut violations = Violated::all(run, &recorded, &statuses, event_count);
         if self.is_failure {
-            violations.retain(|it| !crate::liveness::is_exempt_stall(run, &recorded, it.id, &it.violation));
+            violations.retain(|it| {
+                !crate::verdict::liveness::is_exempt_stall(run, &recorded, it.id, &it.violation)
+            });
         }
         if let Some(reword) = self.meter.rewording {
             recorded.facts.reword(reword);
@@ -262,7 +264,7 @@ impl Reruns {
             HarmKind::Outage(_) => Harm::outage(trace, now),
             HarmKind::Churn => Harm::churn(run, trace, now),
         };
-        let is_undecided = |status: &crate::guarantee_status::GuaranteeStatus| {
+        let is_undecided = |status: &crate::verdict::guarantee_status::GuaranteeStatus| {
             self.kind == HarmKind::Violation(status.guarantee)
                 && status.holds.is_none()
                 && status.is_offered()

@@ -2,14 +2,14 @@
 
 use super::steps::{Beat, Narrator, Purpose};
 use super::{HarmKind, Step};
-use crate::diagram::DiagramSpec;
-use crate::scene::{Figure, FigureContent, Mark, Scene, Target};
+use crate::pictures::diagram::DiagramSpec;
+use crate::pictures::scene::{Figure, FigureContent, Mark, Scene, Target};
 use crate::sorting::SharedSort;
 use sim::command::{ActorSelector, Command};
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::names::NameKind;
-use sim::timeline_data::OperationRecord;
 use sim::trace::EventKind;
+use sim::trace::timeline_data::OperationRecord;
 
 /// Each step needs a letter of its own.
 const MAX_MARKS: usize = 26;

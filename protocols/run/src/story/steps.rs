@@ -8,19 +8,19 @@ use super::harm::{Harm, opening_of, written_text};
 use super::mechanism::Misfire;
 use super::topic::{Topic, actor_of, subjects_of_event, subjects_of_operation};
 use super::{FileLine, Message, Step};
-use crate::explanation::{TraceExplainer, describe_outcome};
-use crate::guarantee_status::GuaranteeOfferStatus;
-use crate::history::find_operation;
+use crate::explain::explanation::{TraceExplainer, describe_outcome};
+use crate::format::history::find_operation;
 use crate::run::Run;
 use crate::sorting::SharedSort;
+use crate::verdict::guarantee_status::GuaranteeOfferStatus;
 use sim::command::{ActorSelector, Command, TimedCommand};
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::kit::{capitalized, join_as_prose_list};
-use sim::roster::Roster;
+use sim::lab::roster::Roster;
 use sim::rules::RuleFiring;
-use sim::subject::Subject;
 use sim::time::Time;
-use sim::timeline_data::{ExecutedCommand, OperationOutcome, OperationRecord, Value};
+use sim::trace::subject::Subject;
+use sim::trace::timeline_data::{ExecutedCommand, OperationOutcome, OperationRecord, Value};
 use sim::trace::{EventKind, FactRecord};
 
 /// The maximum number of the proof's operations that get a step of their own.
@@ -318,7 +318,7 @@ impl<'a> Narrator<'a> {
     fn add_violations(&self, remedy: Option<&Remedy>, beats: &mut Vec<Beat>) {
         let Failure { run, trace, harm, violations, .. } = self.failure;
         if let Some(first) = remedy.and_then(|remedy| self.failure.first_internal_violation(remedy)) {
-            let title = crate::guarantees::describe_guarantee(run.lab(), first.id).title;
+            let title = crate::verdict::guarantees::describe_guarantee(run.lab(), first.id).title;
             let clause = opening_of(&first.violation.sentence);
             let clause = match first.promised {
                 GuaranteeOfferStatus::No(_) => clause.to_owned(),

@@ -1,14 +1,14 @@
-//! Measures how much an event has to do with a failure, by the [subjects](sim::subject) that they share.
+//! Measures how much an event has to do with a failure, by the [subjects](sim::trace::subject) that they share.
 //!
 //! A rare subject says more than a common one: nearly every event has the current term, but few have the slot that went wrong.
 
 use super::evidence::Evidence;
 use super::failure::Failure;
 use super::harm::written_text;
+use sim::collections::ordered::{SortedMap, SortedSet};
 use sim::ids::{ActorId, EventId, MessageId};
-use sim::ordered::{SortedMap, SortedSet};
-use sim::subject::Subject;
-use sim::timeline_data::{OperationRecord, Value};
+use sim::trace::subject::Subject;
+use sim::trace::timeline_data::{OperationRecord, Value};
 use sim::trace::{FactRecord, Trace};
 
 /// How closely a subject is tied to the failure. The violation or its proof names a central one, and a related one occurs together

@@ -5,13 +5,13 @@
 #![allow(clippy::unwrap_used, reason = "a test")]
 
 use serde::Serialize;
+use sim::environment::network::{LatencyModel, LinkProfile, Network};
+use sim::lab::parameter::{Parameter, Parameters};
 use sim::lab::{
     CommandSpec, FaultClass, GuaranteeClaim, Invariant, InvariantMode, LabDescription, MeasureSpec, Pothole,
 };
-use sim::network::{LatencyModel, LinkProfile, Network};
-use sim::parameter::{Parameter, Parameters};
 use sim::protocol::{ActorCounts, MonitorEvent, MonitorReport};
-use sim::timeline_data::{OperationOutcome, Role, RoleCategory, Value};
+use sim::trace::timeline_data::{OperationOutcome, Role, RoleCategory, Value};
 use sim::view::ActorView;
 use sim::{
     ActorId, Context, Event, Fact, Message, Monitor, OperationId, Protocol, ProtocolLab, RecoveryInfo, Span,

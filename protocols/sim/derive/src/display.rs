@@ -48,12 +48,12 @@ pub fn derive_display(input: &DeriveInput) -> syn::Result<TokenStream> {
 pub fn derive_to_value(input: &DeriveInput) -> syn::Result<TokenStream> {
     let this = &input.ident;
     let value = match attribute_args(&input.attrs, "value") {
-        Some(value) => quote!(::sim::timeline_data::ToValue::to_value(&(#value))),
-        None => quote!(::sim::timeline_data::Value::from(&*::std::string::ToString::to_string(self))),
+        Some(value) => quote!(::sim::trace::timeline_data::ToValue::to_value(&(#value))),
+        None => quote!(::sim::trace::timeline_data::Value::from(&*::std::string::ToString::to_string(self))),
     };
     Ok(quote! {
-        impl ::sim::timeline_data::ToValue for #this {
-            fn to_value(&self) -> ::sim::timeline_data::Value {
+        impl ::sim::trace::timeline_data::ToValue for #this {
+            fn to_value(&self) -> ::sim::trace::timeline_data::Value {
                 #value
             }
         }

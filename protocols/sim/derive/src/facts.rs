@@ -44,7 +44,7 @@ pub fn derive_fact(input: &DeriveInput) -> syn::Result<TokenStream> {
         names.push(quote!(#pattern => #name));
         let values = field_value_expressions(variant, &fields)?;
         all_values.push(quote! {
-            #pattern => [#(::sim::timeline_data::ToValue::to_value(&(#values))),*].into_iter().collect()
+            #pattern => [#(::sim::trace::timeline_data::ToValue::to_value(&(#values))),*].into_iter().collect()
         });
         let Some(says) = attribute_args(&variant.attrs, "says") else {
             let wrong = "add the sentence that describes this fact: #[says(\"{me} becomes the leader\")]";
@@ -72,7 +72,7 @@ pub fn derive_fact(input: &DeriveInput) -> syn::Result<TokenStream> {
                 match self { #(#all_values,)* }
             }
 
-            fn role(&self) -> ::core::option::Option<::sim::timeline_data::Role> {
+            fn role(&self) -> ::core::option::Option<::sim::trace::timeline_data::Role> {
                 match self { #(#roles,)* _ => ::core::option::Option::None }
             }
 

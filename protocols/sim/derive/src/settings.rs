@@ -266,7 +266,7 @@ pub fn derive_pothole_switches(input: &DeriveInput) -> syn::Result<TokenStream> 
         potholes = concat_lists(quote!(::sim::lab::Pothole), potholes, quote!(<#more>::ALL));
         // The trait comes with the attribute, so that a handler cannot read potholes that the lab does not offer.
         more_impl = Some(quote! {
-            impl ::sim::parameter::MorePotholes for #more {
+            impl ::sim::lab::parameter::MorePotholes for #more {
                 fn of(parameters: &::sim::Parameters) -> Self {
                     Self::read(parameters)
                 }

@@ -4,10 +4,10 @@ use super::{
     ActorSelector, ClockChange, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,
     MessageSelector,
 };
+use crate::command::moves::{ModeCommand, split_timer};
 use crate::english::{join_as_prose_list, ordinal, pluralize};
-use crate::groups::GroupPart;
+use crate::environment::groups::GroupPart;
 use crate::ids::ActorId;
-use crate::moves::{ModeCommand, split_timer};
 use crate::names::{DisplayNames, NameKind};
 use crate::time::Span;
 use std::sync::Arc;

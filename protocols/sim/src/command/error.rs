@@ -2,7 +2,7 @@
 
 use super::limits::MAX_COMMAND_BYTES;
 use crate::ids::ActorId;
-use crate::parameter::ParameterError;
+use crate::lab::parameter::ParameterError;
 use crate::spelling::did_you_mean_suffix;
 
 /// A command that cannot be parsed, or that is invalid in this lab.

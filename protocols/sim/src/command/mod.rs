@@ -5,9 +5,11 @@
 //! nothing is recorded as "nothing to do" rather than as an error, so a command list stays valid when it is edited, shrunk or
 //! replayed side by side with another run.
 
+pub mod chaos;
 mod describe;
 mod error;
 mod limits;
+pub mod moves;
 pub(crate) mod parse;
 pub(crate) mod progress;
 pub(crate) mod syntax;

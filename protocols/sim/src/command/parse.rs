@@ -11,7 +11,7 @@ use super::{
     ActorSelector, ClockChange, Command, CommandError, DiskFaultOrRepair, KERNEL_COMMAND_IDS,
     LinkQualityOverrides, LinkSelector, MessageSelector, TimedCommand,
 };
-use crate::moves::{self, ModeCommand};
+use crate::command::moves::{self, ModeCommand};
 use crate::spelling::closest_spelling;
 use crate::time::RunPosition;
 

@@ -12,7 +12,7 @@ pub enum ActorSelector {
     Actor(ActorId),
     /// `@leader`: the actor that has this role when the command runs, as determined by the lab.
     Role(Arc<str>),
-    /// `east`: every actor at this site ([`crate::sites`]). Not allowed in a message selector or as the target of a lab's
+    /// `east`: every actor at this site ([`crate::environment::sites`]). Not allowed in a message selector or as the target of a lab's
     /// command.
     Site(Arc<str>),
     /// `@leader in east`: the actor with this role at this site, even if another site has one too.
@@ -301,7 +301,7 @@ impl Command {
     /// do not have a single target, such as partitions and link or message faults.
     pub(crate) fn single_target_mut(&mut self) -> Option<&mut ActorSelector> {
         match self {
-            Command::Verb { who: crate::moves::NO_TARGET, .. } => None,
+            Command::Verb { who: crate::command::moves::NO_TARGET, .. } => None,
             Command::Restart(who)
             | Command::Resume(who)
             | Command::Crash { who, .. }

@@ -3,13 +3,13 @@
 
 use super::error::excerpt;
 use super::{ActorSelector, Command, CommandError, TimedCommand};
-use crate::code::ProgramTimers;
-use crate::groups::{GroupPart, Groups};
+use crate::command::moves::{self, ModeCommand};
+use crate::environment::groups::{GroupPart, Groups};
 use crate::ids::ActorId;
+use crate::lab::code::ProgramTimers;
 use crate::lab::info::{ActorCounts, CommandSpec};
-use crate::moves::{self, ModeCommand};
+use crate::lab::parameter::{ParameterError, Parameters};
 use crate::names::{DisplayNames, NameKind};
-use crate::parameter::{ParameterError, Parameters};
 use crate::protocol::{Protocol, Timer};
 use crate::spelling::closest_spelling;
 use std::sync::Arc;

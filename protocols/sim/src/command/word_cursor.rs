@@ -3,7 +3,7 @@
 use super::error::excerpt;
 use super::limits::{MAX_ACTORS_PER_COMMAND, MAX_COUNT_ARGUMENT, MAX_PARTITION_GROUPS, MAX_SLOWDOWN_FACTOR};
 use super::{ActorSelector, CommandError, KERNEL_COMMAND_IDS};
-use crate::clock::MAX_DRIFT_PPB;
+use crate::environment::clock::MAX_DRIFT_PPB;
 use crate::ids::ActorId;
 use crate::spelling::closest_spelling;
 use crate::time::Span;

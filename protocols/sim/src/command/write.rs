@@ -179,7 +179,7 @@ impl Display for Command {
                 f.write_str("heal ")?;
                 write_selectors(f, who)
             }
-            Command::Verb { verb, who: crate::moves::NO_TARGET, words } => {
+            Command::Verb { verb, who: crate::command::moves::NO_TARGET, words } => {
                 write!(f, "{verb} {}", words.join(" "))
             }
             Command::Verb { verb, who, words } => {

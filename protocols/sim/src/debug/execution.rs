@@ -3,7 +3,7 @@
 use super::Tree;
 use std::sync::Arc;
 
-/// A line of a program's whole text. [`locate`](crate::code::files::locate) gives its file and its number there.
+/// A line of a program's whole text. [`locate`](crate::lab::code::files::locate) gives its file and its number there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SourceLine {
     /// The line's number, from 1.

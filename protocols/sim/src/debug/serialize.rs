@@ -3,8 +3,8 @@
 //! Every lab compiles the generic methods here once for each of its types, so they only call functions that are compiled once.
 
 use super::{Container, Tree, TreeWriter};
-use crate::digest::SerializeError;
 use crate::ids::ActorId;
+use crate::trace::digest::SerializeError;
 use serde::ser::{self, Serialize};
 
 type Outcome<T = ()> = Result<T, SerializeError>;

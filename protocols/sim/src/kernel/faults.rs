@@ -7,15 +7,15 @@ use super::links::PendingMessageDrops;
 use super::overrides::{Expires, FaultId, Lifetime};
 use super::state::{ActorFaults, ByzantineFault, FaultTarget, QueuedActorInput};
 use super::{ActorIndex, Kernel};
-use crate::clock::MAX_DRIFT_PPB;
 use crate::command::syntax::{
     ActorSelector, ClockChange, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,
     MessageSelector,
 };
+use crate::environment::clock::MAX_DRIFT_PPB;
+use crate::environment::sites::Sites;
 use crate::ids::{ActorId, EventId};
-use crate::sites::Sites;
 use crate::time::{Span, Time};
-use crate::timeline_data::{MessageOutcome, TimelineActorState};
+use crate::trace::timeline_data::{MessageOutcome, TimelineActorState};
 use crate::trace::{EventKind, TraceRecorder};
 use crate::view::ActorStatus;
 use std::sync::Arc;

@@ -161,7 +161,7 @@ pub(crate) struct SubtypeHash(std::num::NonZeroU32);
 
 impl SubtypeHash {
     pub fn of(name: &str) -> Self {
-        Self(std::num::NonZeroU32::MIN | crate::digest::hash_of(name) as u32)
+        Self(std::num::NonZeroU32::MIN | crate::trace::digest::hash_of(name) as u32)
     }
 }
 

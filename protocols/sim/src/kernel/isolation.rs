@@ -3,8 +3,8 @@
 use super::Kernel;
 use super::overrides::Lifetime;
 use super::state::ActorState;
-use crate::moves::Granularity;
-use crate::network::Network;
+use crate::command::moves::Granularity;
+use crate::environment::network::Network;
 use crate::view::ActorStatus;
 
 impl Kernel {

@@ -3,8 +3,8 @@
 use super::ActorIndex;
 use super::overrides::{Expires, FaultId, Lifetime, Overrides, expires_by_field};
 use super::partitions::Partition;
+use crate::collections::ordered::SortedMap;
 use crate::command::syntax::LinkQualityOverrides;
-use crate::ordered::SortedMap;
 use crate::time::{Span, Time};
 use std::sync::Arc;
 

@@ -41,16 +41,16 @@ mod timers;
 pub(crate) mod transmission;
 pub(crate) mod waiting;
 
-use crate::clock::{Clock, InherentClockError};
 use crate::command::syntax::TimedCommand;
-use crate::coverage::Coverage;
+use crate::environment::clock::{Clock, InherentClockError};
+use crate::environment::network::Network;
+use crate::environment::random::{KeyedRng, RandomPurpose, SeedHashByPurpose, mix_u64};
+use crate::environment::sites::Sites;
 use crate::ids::{ActorId, EventId, MessageId};
 use crate::lab::LabError;
 use crate::lab::info::ActorCounts;
-use crate::network::Network;
-use crate::random::{KeyedRng, RandomPurpose, SeedHashByPurpose, mix_u64};
-use crate::sites::Sites;
 use crate::time::{RunPosition, Span, Time};
+use crate::trace::coverage::Coverage;
 use crate::trace::{EventKind, EventRecord, TraceRecorder};
 use crate::view::ActorStatus;
 use in_flight::InFlightMessages;
@@ -97,7 +97,7 @@ pub struct Kernel {
     pub(crate) probe: crate::debug::ProbeSlot,
     /// The remaining balance of each resource budget. A budget is a token bucket, shared by all nodes, that limits what the
     /// user-written programs on them may consume.
-    pub(crate) remaining_program_budgets: crate::budget::TokenBuckets,
+    pub(crate) remaining_program_budgets: crate::environment::budget::TokenBuckets,
     pub(crate) trace_hash: u64,
     pub(crate) coverage: Coverage,
     pub(crate) actor_counts: ActorCounts,
@@ -201,7 +201,7 @@ impl Kernel {
             rule_firings: None,
             output: None,
             probe: crate::debug::ProbeSlot::default(),
-            remaining_program_budgets: crate::budget::TokenBuckets::default(),
+            remaining_program_budgets: crate::environment::budget::TokenBuckets::default(),
             trace_hash: mix_u64(0, seed),
             coverage: Coverage::default(),
             actor_counts,

@@ -1,4 +1,4 @@
-//! The kernel in [move mode](crate::moves).
+//! The kernel in [move mode](crate::command::moves).
 //!
 //! The code that schedules events knows nothing of the mode. Before each step, whatever it has put in the event queue is taken
 //! out again, and either happens at once or waits. Leaving the mode schedules everything that still waits.
@@ -8,11 +8,11 @@ use super::queue::{EventQueueKey, ScheduledEvent};
 use super::state::QueuedActorInput;
 use super::step::KernelStep;
 use super::{ActorIndex, Kernel};
+use crate::command::moves::Granularity;
 use crate::ids::MessageId;
-use crate::moves::Granularity;
 use crate::time::{RunPosition, Span, Time};
-use crate::timeline_data::MessageOutcome;
 use crate::trace::TraceRecorder;
+use crate::trace::timeline_data::MessageOutcome;
 use crate::view::ActorStatus;
 use std::collections::{BTreeMap, VecDeque};
 

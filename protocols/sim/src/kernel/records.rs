@@ -1,9 +1,9 @@
 //! Records an actor's operations, facts and roles in the trace.
 
 use super::{ActorIndex, Kernel};
+use crate::environment::random::mix_u64;
 use crate::ids::{ActorId, EventId, OperationId};
-use crate::random::mix_u64;
-use crate::timeline_data::{ActorStatePeriod, OperationOutcome, Role, TimelineActorState, Value};
+use crate::trace::timeline_data::{ActorStatePeriod, OperationOutcome, Role, TimelineActorState, Value};
 use crate::trace::{HistoryStep, TraceRecorder};
 use smallvec::SmallVec;
 
@@ -39,7 +39,7 @@ impl Kernel {
         trace: &mut TraceRecorder<'_>,
     ) {
         self.trace_hash = mix_u64(self.trace_hash, (outcome as u64) << 8 | 0xb);
-        crate::digest::mix_into_hash(&mut self.trace_hash, output);
+        crate::trace::digest::mix_into_hash(&mut self.trace_hash, output);
         if outcome == OperationOutcome::Unknown {
             self.actor_mut(actor_index).history_process_id = self.next_history_process_id;
             self.next_history_process_id += 1;

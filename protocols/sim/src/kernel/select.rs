@@ -1,5 +1,5 @@
 //! Resolves selectors to actors, links and messages when a command runs. Roles and sites have already been expanded
-//! ([`crate::sites`]), so any that remain match nothing.
+//! ([`crate::environment::sites`]), so any that remain match nothing.
 
 use super::in_flight::{DeliveryStage, InFlightMessage};
 use super::{ActorIndex, Kernel};

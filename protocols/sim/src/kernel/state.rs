@@ -3,10 +3,10 @@
 use super::ActorIndex;
 use super::overrides::{Overrides, expires_by_field};
 use super::pending_timers::PendingTimers;
-use crate::clock::{Clock, InherentClockError};
+use crate::environment::clock::{Clock, InherentClockError};
 use crate::ids::{ActorId, EventId, SyncId};
 use crate::time::Time;
-use crate::timeline_data::Role;
+use crate::trace::timeline_data::Role;
 use crate::view::{AbortReason, ActorStatus};
 use smallvec::SmallVec;
 use std::collections::VecDeque;

@@ -4,8 +4,8 @@ use super::pending_timers::{PendingTimer, TimerQueueEntry};
 use super::queue::{EventQueueKey, ScheduledEvent};
 use super::state::{ActorState, PendingSync, QueuedActorInput};
 use super::{ActorIndex, Kernel};
+use crate::environment::random::RandomPurpose;
 use crate::ids::{EventId, SyncId};
-use crate::random::RandomPurpose;
 use crate::time::{Span, Time};
 use crate::trace::{EventKind, TraceRecorder};
 
@@ -218,7 +218,7 @@ impl Kernel {
 mod tests {
     use super::super::step::KernelStep;
     use super::*;
-    use crate::network::{LatencyModel, LinkProfile, Network};
+    use crate::environment::network::{LatencyModel, LinkProfile, Network};
     use crate::protocol::ActorCounts;
     use crate::time::RunPosition;
     use proptest::prelude::*;

@@ -1,14 +1,14 @@
-//! What waits for a [move](crate::moves), how a command selects it, and what a move makes late.
+//! What waits for a [move](crate::command::moves), how a command selects it, and what a move makes late.
 
 use super::in_flight::{InFlightMessage, SubtypeHash};
 use super::moves::Ready;
 use super::pending_timers::PendingTimer;
 use super::{ActorIndex, Kernel};
 use crate::command::is_valid_name;
-use crate::command::syntax::{ActorSelector, Command, MessageSelector};
-use crate::moves::{
+use crate::command::moves::{
     Lateness, ModeCommand, MoveRecord, Obstacle, Waiting, WaitingMessage, WaitingTimer, split_timer,
 };
+use crate::command::syntax::{ActorSelector, Command, MessageSelector};
 use crate::names::{DisplayNames, NameKind};
 use crate::time::{RunPosition, Span, Time};
 use crate::view::ActorStatus;
@@ -265,7 +265,7 @@ impl Kernel {
 
     // --- carrying out moves ---
 
-    /// Carries out a command that [only chooses the order](crate::moves::only_chooses_order), and returns whether it had an effect.
+    /// Carries out a command that [only chooses the order](crate::command::moves::only_chooses_order), and returns whether it had an effect.
     pub(crate) fn apply_ordering_move(&mut self, command: &Command, kinds: TimerKinds<'_>) -> bool {
         let ready = match (ModeCommand::of(command), command) {
             (Some(ModeCommand::On(granularity)), _) => return self.enter_move_mode(granularity),

@@ -3,7 +3,7 @@
 
 use crate::ids::ActorId;
 use crate::lab::Pothole;
-use crate::parameter::Parameters;
+use crate::lab::parameter::Parameters;
 use crate::protocol::{Fact, FactValues, Monitor, MonitorEvent, MonitorReport, Protocol, Timer};
 use crate::time::{Span, Time};
 use serde::Serialize;

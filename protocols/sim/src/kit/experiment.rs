@@ -1,9 +1,9 @@
 //! Runs a lab once, without chaos, to compute the points of a figure.
 
-use crate::chaos::ChaosLevel;
+use crate::command::chaos::ChaosLevel;
 use crate::command::{TimedCommand, parse_timed_command};
+use crate::lab::parameter::Parameters;
 use crate::lab::{Lab, RunSetup, Running};
-use crate::parameter::Parameters;
 use crate::time::{RunPosition, Span, Time};
 use crate::trace::{Trace, TraceRecorder};
 

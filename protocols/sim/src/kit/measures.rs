@@ -4,11 +4,11 @@
 //! a measure.
 
 use super::ResponseStats;
+use crate::collections::ordered::SortedMap;
 use crate::ids::ActorId;
-use crate::ordered::SortedMap;
 use crate::protocol::Fact;
 use crate::time::{Span, Time};
-use crate::timeline_data::{OperationOutcome, OperationRecord, RoleCategory, TimelineActorState};
+use crate::trace::timeline_data::{OperationOutcome, OperationRecord, RoleCategory, TimelineActorState};
 use crate::trace::{EventKind, Trace};
 
 /// Declares a lab's measures, each with its description, ID, unit and value.

@@ -6,7 +6,7 @@
 
 pub use crate::protocol::monitor::ClusterHealth;
 
-use crate::ordered::SortedMap;
+use crate::collections::ordered::SortedMap;
 use crate::time::Time;
 use std::collections::VecDeque;
 

@@ -4,12 +4,12 @@
 //! overload it. Use an [`OpenLoopClient`] to study overload. It keeps any number of requests in progress, retries each one with
 //! exponential backoff, and gives up on it after a deadline.
 
-use crate::context::Context;
+use crate::collections::ordered::SortedMap;
 use crate::ids::{ActorId, OperationId};
-use crate::ordered::SortedMap;
 use crate::protocol::Protocol;
+use crate::protocol::context::Context;
 use crate::time::Span;
-use crate::timeline_data::{OperationOutcome, Value};
+use crate::trace::timeline_data::{OperationOutcome, Value};
 use rand::RngExt;
 use serde::Serialize;
 

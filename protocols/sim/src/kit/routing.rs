@@ -1,8 +1,8 @@
 //! How a client picks the node for a request: at random, in turn, or by following redirects to the leader. These items
 //! are exported by [`crate::client`].
 
+use crate::environment::random::KeyedRng;
 use crate::ids::ActorId;
-use crate::random::KeyedRng;
 use serde::Serialize;
 
 /// The maximum number of consecutive redirects that a client follows, because two nodes may each point to the other.
@@ -74,7 +74,7 @@ impl LeaderSearch {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::random::RandomPurpose;
+    use crate::environment::random::RandomPurpose;
 
     #[test]
     fn a_redirect_loop_ends_and_does_not_keep_retries_from_any_node() {

@@ -1,8 +1,8 @@
 //! Shortcuts for sending: to several actors, and after a sync that may have completed already.
 
-use crate::context::Context;
 use crate::ids::{ActorId, SyncId};
 use crate::protocol::Protocol;
+use crate::protocol::context::Context;
 
 impl<P: Protocol> Context<'_, P> {
     /// Sends a copy of a message to each recipient, in order.

@@ -2,7 +2,7 @@
 
 use crate::ids::ActorId;
 use crate::protocol::{Cluster, Protocol};
-use crate::timeline_data::{Role, RoleCategory};
+use crate::trace::timeline_data::{Role, RoleCategory};
 use crate::view::{
     ActorView, Bar, BarChart, Emphasis, Gauge, StatePanel, StatePanelBody, TableEntry, TableRow,
 };

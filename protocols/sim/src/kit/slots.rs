@@ -1,6 +1,6 @@
 //! Uses [`ChunkedVec`] as a table of numbered slots that can be filled in any order.
 
-use crate::chunked_vec::ChunkedVec;
+use crate::collections::chunked_vec::ChunkedVec;
 
 impl<T: Clone + Default> ChunkedVec<T> {
     /// Appends default values until there are at least `len` entries.

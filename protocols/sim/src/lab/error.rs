@@ -20,7 +20,7 @@ impl LabError {
     }
 }
 
-impl From<&LabError> for crate::every_order::Refusal {
+impl From<&LabError> for crate::lab::every_order::Refusal {
     fn from(error: &LabError) -> Self {
         Self::new(error.sentence())
     }

@@ -3,7 +3,7 @@
 use super::pothole::Pothole;
 use crate::figure::{Figure, Plot};
 use crate::ids::ActorId;
-use crate::parameter::Parameter;
+use crate::lab::parameter::Parameter;
 use crate::time::Span;
 
 /// A lab's identity and description.

@@ -93,10 +93,10 @@ impl NameTranslator {
     }
 
     fn translate_timer(&self, timer: &mut Arc<str>) {
-        let (name, number) = crate::moves::split_timer(timer);
+        let (name, number) = crate::command::moves::split_timer(timer);
         let mut name = name.into();
         self.translate_id_or_alias(NameKind::Timer, &mut name);
-        *timer = crate::moves::join_timer(&name, number);
+        *timer = crate::command::moves::join_timer(&name, number);
     }
 
     fn translate_assignment(&self, setting: &mut Arc<str>, value: &mut Arc<str>) {

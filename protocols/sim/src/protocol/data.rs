@@ -1,7 +1,7 @@
 //! The traits of a protocol's plain data: its messages, facts and timers.
 
 use crate::ids::ActorId;
-use crate::timeline_data::{Role, Value};
+use crate::trace::timeline_data::{Role, Value};
 use serde::Serialize;
 use smallvec::SmallVec;
 use std::fmt::Debug;
@@ -59,7 +59,7 @@ pub trait Message: Clone + Debug + Serialize + Send + Sync + 'static {
     /// Mixes the message into `seed` for the trace hash. An override must return the same value, but may cache it.
     #[inline]
     fn trace_digest(&self, mut seed: u64) -> u64 {
-        crate::digest::mix_into_hash(&mut seed, self);
+        crate::trace::digest::mix_into_hash(&mut seed, self);
         seed
     }
 

@@ -3,9 +3,9 @@
 use super::Protocol;
 use crate::ids::ActorId;
 use crate::lab::LabError;
-use crate::parameter::Parameters;
-use crate::subject::{Subject, subjects_of};
+use crate::lab::parameter::Parameters;
 use crate::time::Time;
+use crate::trace::subject::{Subject, subjects_of};
 use smallvec::SmallVec;
 
 /// An event that a [`Monitor`] observes.
@@ -138,7 +138,7 @@ pub trait Monitor<P: Protocol>: Clone + Send + 'static {
         _at: Time,
         _actor: ActorId,
         _state: &P::Actor,
-        _coverage: &mut crate::coverage::Coverage,
+        _coverage: &mut crate::trace::coverage::Coverage,
         _report: &mut MonitorReport,
     ) -> u64 {
         0

@@ -77,7 +77,7 @@ pub struct RuleFiring {
     /// The 1-based numbers of the lines that ran, in ascending order, if the rule called a user-written program. Otherwise empty.
     pub executed_program_line_numbers: Vec<u32>,
     /// What the decision was about, if the lab says so with [`Context::concerns`](crate::Context::concerns).
-    pub subjects: Vec<crate::subject::Subject>,
+    pub subjects: Vec<crate::trace::subject::Subject>,
 }
 
 /// A lab's rule card: a summary of its protocol's roles, state and rules, like figure 2 of the Raft paper.

@@ -47,5 +47,5 @@ pub enum ItemIcon {
     /// A cross.
     No,
     /// The icon of a kind of actor.
-    Actor(crate::roster::ActorIcon),
+    Actor(crate::lab::roster::ActorIcon),
 }

@@ -2,8 +2,8 @@
 
 use super::{DiagramItem, ItemStyle, LaneArrow, Swimlanes, TraceSoFar};
 use crate::ids::{ActorId, EventId, MessageId};
-use crate::timeline_data::MessageOutcome;
 use crate::trace::EventKind;
+use crate::trace::timeline_data::MessageOutcome;
 
 impl Swimlanes {
     /// The index of the lane whose heading selects `actor`.

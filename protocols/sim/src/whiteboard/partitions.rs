@@ -5,7 +5,7 @@ use crate::command::{ActorSelector, Command};
 use crate::english::join_as_prose_list;
 use crate::ids::ActorId;
 use crate::time::Time;
-use crate::timeline_data::{ExecutedCommand, MessageArrow, MessageOutcome};
+use crate::trace::timeline_data::{ExecutedCommand, MessageArrow, MessageOutcome};
 
 impl TraceSoFar<'_> {
     /// Adds a bar to each node's lane for every period in which a partition blocked its messages to or from other nodes. A bar

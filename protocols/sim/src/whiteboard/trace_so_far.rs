@@ -4,7 +4,7 @@ use super::{DiagramItem, ItemStyle, Lane, PanelRequest};
 use crate::ids::{ActorId, EventId, MessageId, OperationId};
 use crate::protocol::data::Fact;
 use crate::time::{Span, Time};
-use crate::timeline_data::{
+use crate::trace::timeline_data::{
     MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, TimelineActorState,
 };
 use crate::trace::{EventKind, EventRecord, Trace};

@@ -3,18 +3,18 @@
 use super::World;
 use super::moves::timer_kinds;
 use crate::Time;
+use crate::command::moves::{self, ModeCommand};
 use crate::command::progress::Delivery;
 use crate::command::{ActorSelector, Command, LinkSelector, MessageSelector, built_in_program_refusal};
-use crate::coverage::FaultKind;
+use crate::environment::random::RandomPurpose;
 use crate::ids::EventId;
 use crate::kernel::ActorIndex;
 use crate::kernel::faults::ProtocolDependentEffect;
 use crate::kernel::state::{IssuedLabCommand, QueuedActorInput};
 use crate::kernel::step::ActorInputAdmission;
-use crate::moves::{self, ModeCommand};
 use crate::protocol::{Monitor as _, MonitorEvent, Protocol, Timer};
-use crate::random::RandomPurpose;
-use crate::timeline_data::ExecutedCommand;
+use crate::trace::coverage::FaultKind;
+use crate::trace::timeline_data::ExecutedCommand;
 use crate::trace::{EventKind, TraceRecorder};
 use crate::view::ActorStatus;
 use std::sync::Arc;
@@ -35,7 +35,7 @@ impl<P: Protocol> World<P> {
         let expanded_commands = self.resolve_sites_and_roles(&timed.command);
         let mark = recorder.trace.as_deref().map_or(0, |trace| trace.story.marks.len() as u32);
         let mut content = 0;
-        crate::digest::mix_into_hash(&mut content, &timed.command);
+        crate::trace::digest::mix_into_hash(&mut content, &timed.command);
         let event = self.kernel.begin_event(None, EventKind::Command(mark), None, content, recorder);
         if let Some(trace) = recorder.trace.as_deref_mut() {
             let text: Arc<str> = timed.command.to_string().into();

@@ -1,22 +1,22 @@
-//! Makes a [move](crate::moves) at one actor, apart from the rest of its cluster, and while time stands still.
+//! Makes a [move](crate::command::moves) at one actor, apart from the rest of its cluster, and while time stands still.
 //!
-//! A move changes only the actor at which it happens. So a search over [every order](crate::every_order) of moves can run each pair
+//! A move changes only the actor at which it happens. So a search over [every order](crate::lab::every_order) of moves can run each pair
 //! of an actor's state and a move once, and reuse the result.
 
 use super::World;
-use crate::context::Context;
-use crate::disk::Disk;
+use crate::command::moves::Granularity;
+use crate::environment::disk::Disk;
 use crate::ids::{ActorId, EventId, MessageId, SyncId};
 use crate::kernel::in_flight::InFlightMessage;
 use crate::kernel::state::ActorState;
 use crate::kernel::step::KernelStep;
 use crate::kernel::{ActorIndex, Kernel};
-use crate::moves::Granularity;
-use crate::parameter::Parameters;
+use crate::lab::parameter::Parameters;
+use crate::protocol::context::Context;
 use crate::protocol::storage::ProtocolTypedStorage;
 use crate::protocol::{Event, Protocol, RecoveryInfo, Timer};
 use crate::time::{RunPosition, Span, Time};
-use crate::timeline_data::OperationRecord;
+use crate::trace::timeline_data::OperationRecord;
 use crate::trace::{Trace, TraceRecorder};
 use crate::view::ActorStatus;
 use smallvec::SmallVec;
@@ -43,7 +43,7 @@ impl<P: Protocol> Isolated<P> {
         self.state.boot_count
     }
 
-    /// The pending timers, in the order of [`Waiting::timers`](crate::moves::Waiting::timers).
+    /// The pending timers, in the order of [`Waiting::timers`](crate::command::moves::Waiting::timers).
     pub fn timers(&self) -> Vec<P::Timer> {
         let pending = self.state.timers.oldest_first().into_iter();
         pending.map(|timer| P::Timer::unpack(timer.packed_timer_id)).collect()
@@ -325,7 +325,7 @@ impl<P: Protocol> World<P> {
         self.kernel.actor_indices().map(copy).collect()
     }
 
-    /// The contents of each message in [`Waiting::messages`](crate::moves::Waiting::messages).
+    /// The contents of each message in [`Waiting::messages`](crate::command::moves::Waiting::messages).
     pub fn waiting_payloads(&self) -> Vec<WaitingPayload<'_, P>> {
         let flights = &self.kernel.in_flight_messages;
         let mode_in_burst =

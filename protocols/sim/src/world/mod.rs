@@ -10,28 +10,28 @@ mod views;
 
 pub use crate::protocol::storage::ProtocolTypedStorage;
 
-use crate::chaos;
+use crate::command::chaos;
 use crate::command::progress::{Delivery, GoalOutcome};
 use crate::command::{ActorSelector, Command, TimedCommand};
-use crate::compare::FieldComparison;
-use crate::context::Context;
-use crate::coverage::Coverage;
-use crate::disk::Disk;
-use crate::groups::{GroupPart, NodeGroup};
+use crate::environment::disk::Disk;
+use crate::environment::groups::{GroupPart, NodeGroup};
+use crate::environment::random::{KeyedRng, RandomPurpose, mix_u64};
 use crate::ids::{ActorId, EventId, MessageId};
 use crate::kernel::state::{IssuedLabCommand, PendingSync, QueuedActorInput};
 use crate::kernel::step::KernelStep;
 use crate::kernel::{ActorIndex, Kernel};
+use crate::lab::compare::FieldComparison;
+use crate::lab::parameter::Parameters;
 use crate::lab::{InvariantStatus, NextEvent, RunSetup, Running, StopReason};
-use crate::parameter::Parameters;
+use crate::protocol::context::Context;
 use crate::protocol::{
     Cluster, Event, Message, Monitor, MonitorEvent, MonitorReport, Protocol, RecoveryInfo, Timer,
 };
-use crate::random::{KeyedRng, RandomPurpose, mix_u64};
 use crate::rules::RuleFiring;
-use crate::subject::{MessageContents, subjects_of};
 use crate::time::{RunPosition, Span};
-use crate::timeline_data::{RoleCategory, TimelineActorState, TimelineLane};
+use crate::trace::coverage::Coverage;
+use crate::trace::subject::{MessageContents, subjects_of};
+use crate::trace::timeline_data::{RoleCategory, TimelineActorState, TimelineLane};
 use crate::trace::{EventKind, TraceRecorder};
 use crate::view::{AbortReason, ActorStatus, ClusterView};
 use crate::whiteboard::{TraceSoFar, Whiteboard};
@@ -358,7 +358,7 @@ impl<P: Protocol> World<P> {
                     return;
                 };
                 let mut content = 0;
-                crate::digest::mix_into_hash(&mut content, &(&command_name, &args));
+                crate::trace::digest::mix_into_hash(&mut content, &(&command_name, &args));
                 let event = self.kernel.begin_event(
                     Some(slot),
                     EventKind::LabCommand,
@@ -427,7 +427,7 @@ impl<P: Protocol> World<P> {
         recorder: &mut TraceRecorder<'_>,
     ) {
         for fact in &facts {
-            crate::digest::mix_into_hash(&mut self.kernel.trace_hash, fact);
+            crate::trace::digest::mix_into_hash(&mut self.kernel.trace_hash, fact);
             self.notify_monitor(slot, event, &MonitorEvent::Fact(fact), recorder);
         }
         match aborted {
@@ -480,7 +480,7 @@ impl<P: Protocol> World<P> {
     ) {
         self.kernel.crash_actor(slot, event, recorder);
         self.actors[usize::from(slot)] = None;
-        let mut draw = self.kernel.actor_rng(slot, crate::random::RandomPurpose::Crash);
+        let mut draw = self.kernel.actor_rng(slot, crate::environment::random::RandomPurpose::Crash);
         let disk = self.messages_and_disks.disk_mut(slot);
         let pending = disk.unsynced_write_count();
         let kept =
@@ -586,19 +586,19 @@ impl<P: Protocol> Running for World<P> {
     }
 
     fn digest(&self) -> u64 {
-        crate::random::finalize_hash(self.kernel.trace_hash)
+        crate::environment::random::finalize_hash(self.kernel.trace_hash)
     }
 
     fn state_digest(&self) -> u64 {
         let mut hash = self.kernel.trace_hash;
         for (actor, disk) in self.actors.iter().zip(&self.messages_and_disks.disks) {
-            crate::digest::mix_into_hash(&mut hash, actor);
-            crate::digest::mix_into_hash(&mut hash, disk.durable());
+            crate::trace::digest::mix_into_hash(&mut hash, actor);
+            crate::trace::digest::mix_into_hash(&mut hash, disk.durable());
         }
         for at in self.kernel.in_flight_messages.handles_oldest_first() {
             if let Some(message) = self.messages_and_disks.get_message(at) {
                 hash = mix_u64(hash, self.kernel.in_flight_messages.get(at).arrives_at.0);
-                crate::digest::mix_into_hash(&mut hash, message);
+                crate::trace::digest::mix_into_hash(&mut hash, message);
             }
         }
         hash
@@ -681,7 +681,7 @@ impl<P: Protocol> Running for World<P> {
         self.kernel.output.take().unwrap_or_default()
     }
 
-    fn sketch(&self, node: ActorId) -> Option<crate::search_support::StateSketch> {
+    fn sketch(&self, node: ActorId) -> Option<crate::lab::search_support::StateSketch> {
         P::sketch(self.actor(node)?)
     }
 
@@ -726,7 +726,7 @@ impl<P: Protocol> Running for World<P> {
         let mut hash = self.kernel.trace_hash;
         let Some(slot) = self.kernel.actor_index_of(actor) else { return hash };
         let (state, disk) = (self.kernel.actor(slot), &self.messages_and_disks.disks[usize::from(slot)]);
-        crate::digest::mix_into_hash(&mut hash, &self.actors[usize::from(slot)]);
+        crate::trace::digest::mix_into_hash(&mut hash, &self.actors[usize::from(slot)]);
         let timers = state.timers.iter().fold(0, |sum: u64, timer| sum.wrapping_add(timer.deadline.0));
         hash = [timers, disk.total_write_count(), state.disk.messages_awaiting_sync.len() as u64]
             .into_iter()
@@ -734,7 +734,7 @@ impl<P: Protocol> Running for World<P> {
         for handle in self.kernel.in_flight_messages.matching_handles(|flight| flight.from == slot) {
             let flight = self.kernel.in_flight_messages.get(handle);
             hash = mix_u64(hash, flight.arrives_at.0);
-            crate::digest::mix_into_hash(&mut hash, &self.messages_and_disks.get_message(handle));
+            crate::trace::digest::mix_into_hash(&mut hash, &self.messages_and_disks.get_message(handle));
         }
         hash
     }
@@ -751,7 +751,7 @@ impl<P: Protocol> Running for World<P> {
         self.kernel.move_mode.is_some()
     }
 
-    fn waiting(&self) -> Option<crate::moves::Waiting> {
+    fn waiting(&self) -> Option<crate::command::moves::Waiting> {
         let names = crate::protocol::display_names_under::<P>(&self.parameters);
         let mut waiting = self.kernel.waiting(names, &moves::timer_kinds::<P>(&self.actors))?;
 
@@ -773,7 +773,7 @@ impl<P: Protocol> Running for World<P> {
         self.is_taking_moves().then(|| self.earliest_position_of_move(command))
     }
 
-    fn every_order(&self, task: crate::every_order::Task) -> Option<crate::every_order::Started> {
+    fn every_order(&self, task: crate::lab::every_order::Task) -> Option<crate::lab::every_order::Started> {
         P::every_order(self, task)
     }
 

@@ -1,12 +1,12 @@
-//! The part of [move mode](crate::moves) that depends on the protocol: its roles and the kinds of its timers.
+//! The part of [move mode](crate::command::moves) that depends on the protocol: its roles and the kinds of its timers.
 
 use super::World;
 use crate::command::Command;
-use crate::context::Context;
 use crate::ids::EventId;
 use crate::kernel::ActorIndex;
 use crate::kernel::waiting::TimerKind;
 use crate::lab::StopReason;
+use crate::protocol::context::Context;
 use crate::protocol::{Protocol, Timer, display_names_under};
 use crate::time::{RunPosition, Time};
 use crate::trace::TraceRecorder;

@@ -1,11 +1,11 @@
 //! Explains why a command had no effect. This is called right after the command, while the state is unchanged.
 
 use super::World;
+use crate::command::moves::{ModeCommand, split_timer};
 use crate::command::{ActorSelector, Command, built_in_program_refusal};
-use crate::groups::GroupPart;
+use crate::environment::groups::GroupPart;
 use crate::kernel::partitions::MAX_PARTITIONS;
 use crate::kernel::{ActorIndex, Kernel};
-use crate::moves::{ModeCommand, split_timer};
 use crate::names::{DisplayNames, NameKind};
 use crate::protocol::{Monitor as _, Protocol, display_names_for};
 use crate::view::ActorStatus;

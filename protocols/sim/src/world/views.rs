@@ -1,23 +1,23 @@
 //! Read-only views of a cluster: its [`ClusterView`], the chips for active faults, and previews of commands.
 
 use super::World;
-use crate::clock::InherentClockError;
+use crate::collections::ordered::SortedMap;
 use crate::command::{
     ActorSelector, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector, MessageSelector,
 };
-use crate::groups::Groups;
+use crate::environment::clock::InherentClockError;
+use crate::environment::groups::Groups;
 use crate::ids::ActorId;
 use crate::kernel::in_flight::DeliveryStage;
 use crate::kernel::links::PendingMessageDrops;
 use crate::kernel::partitions::Partition;
 use crate::kernel::state::ActorState;
 use crate::kernel::{ActorIndex, Kernel};
+use crate::lab::parameter::Parameters;
 use crate::names::{DisplayNames, NameKind};
-use crate::ordered::SortedMap;
-use crate::parameter::Parameters;
 use crate::protocol::Protocol;
 use crate::time::Span;
-use crate::timeline_data::RoleCategory;
+use crate::trace::timeline_data::RoleCategory;
 use crate::view::{ActiveFault, ActorStatus, ActorView, ClusterView, InFlightMessageView, SiteView};
 use std::collections::BTreeMap;
 use std::fmt::Write;

@@ -2,7 +2,7 @@
 
 use super::{ms, puppets, puppets_with};
 use sim::command::parse_command;
-use sim::timeline_data::MessageOutcome;
+use sim::trace::timeline_data::MessageOutcome;
 use sim::{ActorId, Running};
 
 #[test]

@@ -3,8 +3,8 @@
 use super::{puppets, puppets_with};
 use crate::support::Run;
 use crate::support::puppet::Puppets;
-use sim::timeline_data::MessageOutcome;
 use sim::trace::EventKind;
+use sim::trace::timeline_data::MessageOutcome;
 use sim::view::ActorStatus;
 use sim::{ActorId, Running};
 

@@ -4,7 +4,7 @@ use super::support::chatter::Chatter;
 use super::support::puppet::Puppets;
 use super::support::{Run, list, setup};
 use super::{ms, puppets};
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::command::{parse_command, validate_command};
 use sim::lab::StopReason;
 use sim::trace::EventKind;

@@ -165,7 +165,7 @@ fn fates(seed: u64, commands: &[String]) -> Vec<String> {
     let list: Vec<&str> = commands.iter().map(String::as_str).collect();
     let mut run: Run<Chatter> = Run::of(setup::<Chatter>(seed, &["nodes=10"], &list));
     run.to(300);
-    let told = |arrow: sim::timeline_data::MessageArrow| {
+    let told = |arrow: sim::trace::timeline_data::MessageArrow| {
         format!("{} {}→{} {} {:?}", arrow.sent, arrow.from, arrow.to, arrow.ended, arrow.end)
     };
     run.trace.story.arrows.iter().map(told).collect()

@@ -1,6 +1,6 @@
 //! `#[derive(Display)]` and `#[derive(ToValue)]`.
 
-use sim::timeline_data::{ToValue, Value};
+use sim::trace::timeline_data::{ToValue, Value};
 
 #[derive(sim::Display, sim::ToValue)]
 #[display("t{it}")]

@@ -12,7 +12,7 @@ use counter::Counter;
 use sim::kit::ToleratedFaults;
 use sim::lab::FaultClass;
 use sim::protocol::ActorCounts;
-use sim::timeline_data::{OperationOutcome, Value};
+use sim::trace::timeline_data::{OperationOutcome, Value};
 use sim::view::ActorStatus;
 use sim::{Lab, Parameters, Protocol, Running, Span};
 

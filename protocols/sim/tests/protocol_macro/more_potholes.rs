@@ -2,7 +2,7 @@
 
 use super::extended::{Extended, LAB, Potholes};
 use crate::support::{Run, setup};
-use sim::timeline_data::Value;
+use sim::trace::timeline_data::Value;
 use sim::{Lab, Parameters, Running};
 
 /// The backup misses every write, so a read from it returns nil.

@@ -3,10 +3,10 @@
 
 use crate::support::{NoFact, Run, Silent, verb};
 use serde::Serialize;
+use sim::environment::network::{LatencyModel, LinkProfile, Network};
 use sim::lab::{CommandSpec, FaultClass, Invariant};
-use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::protocol::ActorCounts;
-use sim::timeline_data::{OperationOutcome, Value};
+use sim::trace::timeline_data::{OperationOutcome, Value};
 use sim::{ActorId, Context, Event, Message, OperationId, Parameters, Protocol, RecoveryInfo, Span};
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -2,11 +2,11 @@
 
 use crate::support::{Run, Silent};
 use serde::Serialize;
+use sim::environment::network::Network;
 use sim::kit::open_loop::{OpenLoopClient, OpenLoopPacing, OpenLoopTimers, Request};
 use sim::lab::FaultClass;
-use sim::network::Network;
 use sim::protocol::ActorCounts;
-use sim::timeline_data::OperationOutcome;
+use sim::trace::timeline_data::OperationOutcome;
 use sim::{ActorId, Context, Event, OperationId, Parameters, Protocol, RecoveryInfo, Span};
 
 #[derive(Clone, Debug)]

@@ -4,10 +4,10 @@
 
 use crate::support::{NoFact, Run, Silent};
 use serde::Serialize;
+use sim::environment::network::{LatencyModel, LinkProfile, Network};
 use sim::lab::{FaultClass, Invariant};
-use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::protocol::ActorCounts;
-use sim::timeline_data::{MessageOutcome, OperationOutcome};
+use sim::trace::timeline_data::{MessageOutcome, OperationOutcome};
 use sim::{
     ActorId, Context, Event, Message, OperationId, Parameter, Parameters, Protocol, RecoveryInfo, Running,
     Span,

@@ -4,10 +4,10 @@
 
 use crate::support::{Run, verb};
 use serde::Serialize;
+use sim::environment::network::{LatencyModel, LinkProfile, Network};
 use sim::lab::{CommandSpec, FaultClass, Invariant, InvariantMode};
-use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::protocol::{ActorCounts, MonitorEvent, MonitorReport};
-use sim::timeline_data::Value;
+use sim::trace::timeline_data::Value;
 use sim::{
     ActorId, Context, Event, Fact, Message, Monitor, Parameter, Parameters, Protocol, RecoveryInfo, Running,
     Span, Time,

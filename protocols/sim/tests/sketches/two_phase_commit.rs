@@ -3,8 +3,8 @@
 
 use crate::support::{NoFact, Run, Silent, verb};
 use serde::Serialize;
+use sim::environment::network::{LatencyModel, LinkProfile, Network};
 use sim::lab::{CommandSpec, FaultClass, Invariant};
-use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::protocol::ActorCounts;
 use sim::{ActorId, Context, Event, Message, Parameters, Protocol, RecoveryInfo, Span};
 

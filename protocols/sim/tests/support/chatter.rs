@@ -3,8 +3,8 @@
 
 use super::{NoFact, Silent};
 use serde::Serialize;
+use sim::environment::network::{LatencyModel, LinkProfile, Network};
 use sim::lab::{FaultClass, Invariant};
-use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::protocol::ActorCounts;
 use sim::{ActorId, Context, Event, Message, Parameter, Parameters, Protocol, RecoveryInfo, Span};
 

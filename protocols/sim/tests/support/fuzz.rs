@@ -1,6 +1,6 @@
 //! Deterministic inputs for the fuzz tests of every crate's parsers: random bytes, and mutations of valid texts.
 
-use sim::random::{KeyedRng, RandomPurpose};
+use sim::environment::random::{KeyedRng, RandomPurpose};
 
 /// Tokens to insert: numbers at and beyond each limit, punctuation from the grammars, and unusual Unicode.
 const ODD: &[&str] = &[

@@ -7,7 +7,7 @@
 pub mod chatter;
 pub mod puppet;
 
-use sim::chaos::ChaosLevel;
+use sim::command::chaos::ChaosLevel;
 use sim::command::parse_timed_command;
 use sim::lab::{RunSetup, StopReason};
 use sim::protocol::{MonitorEvent, MonitorReport};
@@ -45,7 +45,7 @@ impl Fact for NoFact {
     fn name(&self) -> &'static str {
         match *self {}
     }
-    fn values(&self) -> smallvec::SmallVec<[sim::timeline_data::Value; 3]> {
+    fn values(&self) -> smallvec::SmallVec<[sim::trace::timeline_data::Value; 3]> {
         match *self {}
     }
     fn sentence(&self, _: ActorId) -> String {

@@ -7,8 +7,8 @@
 
 use super::{NoFact, Silent, verb};
 use serde::Serialize;
+use sim::environment::network::{LatencyModel, LinkProfile, Network};
 use sim::lab::{CommandSpec, FaultClass, Invariant};
-use sim::network::{LatencyModel, LinkProfile, Network};
 use sim::protocol::{ActorCounts, Cluster};
 use sim::{ActorId, Context, Event, Message, Parameter, Parameters, Protocol, RecoveryInfo, Span};
 use std::sync::Arc;

@@ -120,7 +120,7 @@ fn page_loads_and_draws(env: &TestEnvironment<'_>) -> Result<()> {
 }
 
 /// Checks that a first visit stays within [`FIRST_LOAD_BUDGET`]. It also prints how long the visitor waits, but those times never
-/// fail the scenario. A separate test, `app/tests/startup.rs`, limits the allocations made before the first frame.
+/// fail the scenario. A separate test, `app/tests/window/startup.rs`, limits the allocations made before the first frame.
 fn first_load_fits_resource_budget(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_blank_page(EmulatedScreen::DESKTOP)?;
     page.throttle_network(EMULATED_BYTES_PER_SECOND, EMULATED_LATENCY)?;

@@ -41,7 +41,7 @@ pub const SCENARIOS: [BrowserTestScenario; 4] = [
 const FAILURE_SEARCH_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Programs that exceed a resource limit, one per line, as `name | part of the expected error message | source code`.
-const RUNAWAY_PROGRAM_CASES_TEXT: &str = include_str!("../../../../app/tests/runaways.txt");
+const RUNAWAY_PROGRAM_CASES_TEXT: &str = include_str!("../../../../app/tests/cli/runaways.txt");
 /// The maximum size, in bytes, that the page's memory may reach while it runs all the programs in [`RUNAWAY_PROGRAM_CASES_TEXT`],
 /// each of which exceeds a resource limit. The one that floods the network with messages needs the most memory.
 const MAX_PAGE_MEMORY_BYTES: u64 = 96 << 20;

@@ -96,7 +96,7 @@ fn the_traps_are_real() {
 fn the_reference_covers_the_labs_api() {
     let text = RHAI_REFERENCE.text();
     for (usage, _) in catalog::lab("yours").unwrap().code_words() {
-        let calls = sim::code::identifier_like_words(usage)
+        let calls = sim::lab::code::identifier_like_words(usage)
             .map(|name| format!("{name}("))
             .filter(|call| usage.contains(call));
         for call in calls {

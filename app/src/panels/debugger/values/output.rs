@@ -8,8 +8,8 @@ use eframe::egui::{
 };
 use run::Playback;
 use run::debug::{self, Position};
-use sim::facts::FactRecord;
-use sim::timeline_data::Value;
+use sim::trace::facts::FactRecord;
+use sim::trace::timeline_data::Value;
 use sim::{ActorId, EventId, Time};
 
 use crate::action::DebugAction;

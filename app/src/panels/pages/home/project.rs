@@ -1,7 +1,7 @@
 //! The Project page: the stages, as cards that show the learner's progress.
 
 use eframe::egui::{Id, Rect, Stroke, StrokeKind, Ui, pos2, vec2};
-use lessons::project::{STAGES, Stage};
+use lessons::library::project::{STAGES, Stage};
 
 use super::thumbnail::{ThumbnailCache, ThumbnailSubject};
 use super::{show_introduction, tile};

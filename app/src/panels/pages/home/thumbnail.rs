@@ -11,7 +11,7 @@ mod tests;
 use eframe::egui::{Rect, Ui};
 use run::Run;
 use sim::Lab;
-use sim::ordered::SortedMap;
+use sim::collections::ordered::SortedMap;
 
 use self::drawing::Drawing;
 use crate::downloads::{self, DownloadableText, text_file};

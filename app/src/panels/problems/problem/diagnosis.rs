@@ -1,7 +1,7 @@
 //! The two questions of an incident: what caused it, and what to do about it.
 
 use eframe::egui::Ui;
-use lessons::assignment::incident::{DiagnosisVerdict, Incident};
+use lessons::assignment::format::incident::{DiagnosisVerdict, Incident};
 
 use super::{announce, show_step_heading};
 use crate::action::ProblemAction;

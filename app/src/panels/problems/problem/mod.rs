@@ -7,11 +7,11 @@ mod diagnosis;
 mod results;
 
 use eframe::egui::{Align, CentralPanel, Frame, Layout, Margin, Panel, ScrollArea, Ui, accesskit};
-use lessons::assignment::scenarios::Scenario;
+use lessons::assignment::format::scenarios::Scenario;
 use run::Playback;
 use run::sorting::SharedSort;
+use sim::lab::parameter::{Parameter, ParameterKind};
 use sim::names::NameKind;
-use sim::parameter::{Parameter, ParameterKind};
 use sim::{Lab, RunPosition};
 
 use super::{linked_work, practice, submission};
@@ -286,7 +286,7 @@ fn show_setting_notes(ui: &mut Ui, inputs: ProblemInputs<'_>) {
             design.parameters.set_value(index, setting.default);
         }
     }
-    for note in run::warnings::setting_warnings(&design) {
+    for note in run::verdict::warnings::setting_warnings(&design) {
         ui.label(theme::body_text(format!("Note: {}", with_setting_titles(design.lab(), &note))));
     }
 }

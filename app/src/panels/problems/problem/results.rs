@@ -1,8 +1,8 @@
 //! A problem's scenarios and requirements, with the results of the latest test.
 
 use eframe::egui::{Ui, accesskit};
-use lessons::assignment::design_test::{RequirementResult, ScenarioResult};
-use lessons::assignment::scenarios::Scenarios;
+use lessons::assignment::format::scenarios::Scenarios;
+use lessons::assignment::judge::design_test::{RequirementResult, ScenarioResult};
 use run::sorting::SharedSort;
 use sim::{Lab, RunPosition};
 

@@ -7,8 +7,8 @@ mod scope;
 
 use eframe::egui::accesskit::Live;
 use eframe::egui::{Align, Frame, Id, Layout, Margin, Modal, Rect, Role, ScrollArea, Sense, Ui, Vec2};
-use run::every_order::MAX_BYTES;
-use run::order_check::{OrderCheck, Report, Status};
+use run::search::every_order::MAX_BYTES;
+use run::search::order_check::{OrderCheck, Report, Status};
 
 use crate::action::UiAction;
 use crate::action::orders::{OrderAction, TITLE};

@@ -1,7 +1,7 @@
 //! The table of outcomes, with a column for each request. An outcome that a move rules out stays in place, struck out.
 
 use eframe::egui::{Color32, CursorIcon, Rect, Role, Sense, Stroke, Ui, pos2, vec2};
-use run::order_check::{ListedOutcome, OrderCheck};
+use run::search::order_check::{ListedOutcome, OrderCheck};
 
 use crate::action::orders::OrderAction;
 use crate::icons::{self, Icon};

@@ -2,7 +2,7 @@
 
 use eframe::egui::{Align, Key, Label, Layout, RichText, Role, Ui, vec2};
 use run::Playback;
-use run::every_order::{self, Allowance, Scope};
+use run::search::every_order::{self, Allowance, Scope};
 use sim::{ActorId, Command};
 
 use crate::icons::Icon;

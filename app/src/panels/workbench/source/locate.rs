@@ -1,6 +1,6 @@
 //! Finds the lines of a lab's source code that implement a rule or a pothole.
 
-use sim::code::TokenKind;
+use sim::lab::code::TokenKind;
 use sim::rules::{RuleFiring, SourceFile};
 
 use super::syntax;

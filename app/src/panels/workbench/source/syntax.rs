@@ -1,6 +1,6 @@
 //! A small Rust lexer, for colouring source code and for searching it without matching comments.
 
-use sim::code::TokenKind;
+use sim::lab::code::TokenKind;
 
 const KEYWORDS: &str = "as break const continue crate dyn else enum false fn for if impl in let loop match mod move mut pub ref \
     return self Self static struct super trait true type use where while";

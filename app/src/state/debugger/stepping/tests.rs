@@ -2,7 +2,7 @@
 
 use run::debug::{SkipReason, SourceLine, Subject};
 use run::{Playback, Run};
-use sim::code::ProgramSource;
+use sim::lab::code::ProgramSource;
 use sim::{ActorId, RunPosition, Time};
 
 use crate::action::LineMotion::{self, Back, BackInto, BackOut, Into, Out, Over};

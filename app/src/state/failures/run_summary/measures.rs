@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lessons::assignment::design_test::Quantity;
+use lessons::assignment::judge::design_test::Quantity;
 use run::Playback;
 use run::sorting::SharedSort;
 use sim::kit::{join_as_prose_list, pluralize};
 use sim::names::{Name, NameKind};
-use sim::timeline_data::{OperationOutcome, OperationRecord};
+use sim::trace::timeline_data::{OperationOutcome, OperationRecord};
 use sim::trace::{EventKind, EventRecord};
 use sim::{EventId, Span, Time};
 

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use lessons::assignment::design_test::Quantity;
+use lessons::assignment::judge::design_test::Quantity;
 use run::Playback;
 use run::sorting::SharedSort;
 use sim::command::Command;
-use sim::facts::FactRecord;
 use sim::kit::{capitalized, join_with, pluralize};
 use sim::names::NameKind;
-use sim::subject::Subject;
-use sim::timeline_data::{MessageOutcome, OperationOutcome, RoleCategory, TimelineActorState};
+use sim::trace::facts::FactRecord;
+use sim::trace::subject::Subject;
+use sim::trace::timeline_data::{MessageOutcome, OperationOutcome, RoleCategory, TimelineActorState};
 use sim::{ActorId, EventId, RunPosition, Time};
 
 use super::measures::{self, Told, is_timeout};
@@ -40,8 +40,8 @@ pub(super) fn outline(playback: &Playback, until: RunPosition, missed: Option<Qu
     let mut faults = Vec::from_iter(executed.filter(|(timed, mark)| {
         let is_fault = timed.command.is_fault()
             || matches!(timed.command, Command::Verb { .. } | Command::Restart(_) | Command::Apart { .. });
-        let is_move = sim::moves::record(playback.trace(), mark.event).is_some();
-        let is_ordering = is_move && sim::moves::only_chooses_order(&timed.command);
+        let is_move = sim::command::moves::record(playback.trace(), mark.event).is_some();
+        let is_ordering = is_move && sim::command::moves::only_chooses_order(&timed.command);
         is_fault && !is_ordering && mark.at <= until.at && !mark.nothing_to_do
     }));
     // Without a fault, the trouble comes from the scenario's requests, such as a surge.

@@ -4,7 +4,7 @@ use run::sorting::SharedSort;
 use std::sync::Arc;
 
 use check::read::{HistoryContents, ImportedHistory};
-use sim::timeline_data::{
+use sim::trace::timeline_data::{
     ActorStatePeriod, ExecutedCommand, OperationOutcome, OperationRecord, TimelineActorState, TimelineLane,
     Value,
 };

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use check::read::{ImportedHistory, NetworkMessage};
-use sim::timeline_data::{
+use sim::trace::timeline_data::{
     ActorStatePeriod, MessageArrow, MessageOutcome, RoleCategory, TimelineActorState, TimelineLane,
 };
 use sim::{ActorId, EventId, Time, TimelineData};

@@ -1,11 +1,11 @@
 //! Tests of running an assignment's named tests from the window.
 
 use lessons::Assignment;
-use lessons::assignment::score::finish;
-use lessons::assignment::test_result::FailureReason;
-use lessons::assignment::unmet::RequirementStatus;
+use lessons::assignment::judge::test_result::FailureReason;
+use lessons::assignment::judge::unmet::RequirementStatus;
+use lessons::assignment::marking::score::finish;
 use run::Run;
-use sim::code::files::{self, ProgramFile};
+use sim::lab::code::files::{self, ProgramFile};
 
 use super::*;
 use crate::action::{BREAK_IT, UiAction};
@@ -121,13 +121,13 @@ fn the_submission_page_shows_the_marks_that_grading_gives() {
 
 #[test]
 fn a_pass_completes_a_stage_and_does_not_outlive_a_change_to_the_tests() {
-    let stage = &lessons::project::STAGES[0];
+    let stage = &lessons::library::project::STAGES[0];
     let text = ASSIGNMENT.replace("Echo in two files", stage.title);
     let mut state = opened(&text.replace(">= 5", ">= 0"));
     edit(&mut state, "r['echo']");
     apply(&mut state, TestAction::RunAll);
     assert!(state.assignment.as_ref().unwrap().is_passed());
-    assert_eq!(state.saved.next_stage(), lessons::project::STAGES.get(1));
+    assert_eq!(state.saved.next_stage(), lessons::library::project::STAGES.get(1));
     state.open_assignment(Assignment::parse("two-files.md", &text).unwrap());
     wait(&mut state);
     assert!(matches!(suite(&state).status(SAVES_TEXT), TestStatus::OutOfDate(_)));

@@ -1,6 +1,6 @@
 //! Tests that a learner's work on a problem is saved and restored.
 
-use lessons::assignment::incident::DiagnosisVerdict;
+use lessons::assignment::format::incident::DiagnosisVerdict;
 use sim::Time;
 
 use super::*;

@@ -10,7 +10,7 @@ use crate::logical::{HybridClock, LamportClock, VectorClock};
 use crate::sync::{NtpExchange, max_relative_drift_ppb};
 use crate::truetime::{TimeInterval, TrueTime};
 use sim::Monitor as _;
-use sim::clock::{Clock, InherentClockError};
+use sim::environment::clock::{Clock, InherentClockError};
 use sim::prelude::*;
 use sim::protocol::{MonitorEvent, Place};
 use std::sync::Arc;

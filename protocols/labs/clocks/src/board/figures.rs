@@ -6,8 +6,8 @@ use super::measure::{measure_commit_wait_samples, uncertainty_in_millis};
 use crate::logical::HybridClock;
 use crate::sync::{ClockOffsetBounds, marzullo_intersection};
 use sim::bars;
+use sim::environment::random::RandomPurpose;
 use sim::prelude::figures::*;
-use sim::random::RandomPurpose;
 
 const SPANNER_PAPER_UNCERTAINTY_POINTS: &[(f64, f64)] =
     &[(0.0, 1.0), (30.0, 7.0), (30.0, 1.0), (60.0, 7.0), (60.0, 1.0), (90.0, 7.0), (90.0, 1.0)];

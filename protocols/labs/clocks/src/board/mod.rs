@@ -69,7 +69,7 @@ use message::Message;
 use post::{MaxSeenTimestamps, Post, PostId, Timestamps};
 use server::Server;
 use settings::Settings;
-use sim::clock::InherentClockError;
+use sim::environment::clock::InherentClockError;
 use sim::prelude::*;
 use time_server::TimeServer;
 

@@ -4,9 +4,9 @@ use super::Invariant::*;
 use super::Post;
 use super::post::SortKey;
 use crate::sync::{max_relative_drift_ppb, scale_by_ppb};
-use sim::clock::InherentClockError;
+use sim::environment::clock::InherentClockError;
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub use super::post::PostSortOrder;
 

@@ -10,7 +10,7 @@ use super::settings::PostSortOrder;
 use super::{Fact, Invariant, MessageBoard, Post, Settings, Timestamps, view};
 use crate::sync::signed_difference_nanos;
 use sim::prelude::drawing::*;
-use sim::timeline_data::MessageOutcome;
+use sim::trace::timeline_data::MessageOutcome;
 
 /// The maximum number of recent posts that the whiteboard shows.
 const MAX_SHOWN_POSTS: usize = 5;

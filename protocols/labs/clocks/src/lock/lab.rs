@@ -2,8 +2,8 @@
 
 use super::{Invariant, LockAlgorithm, Settings, StoreTokenCheck};
 use sim::lab::FaultClass::*;
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 /// The ID of this lab's Byzantine behaviour, in which a client forges a token that it was not granted.
 pub(super) const FORGED_TOKEN_ATTACK_ID: &str = "intruder";

@@ -1,7 +1,7 @@
 //! The lab's settings, its injectable bugs, and the time bounds derived from them.
 
 use super::Invariant::*;
-use sim::relation::Relation;
+use sim::lab::relation::Relation;
 use sim::{ActorId, Parameters, Span};
 
 /// How the lock is implemented: by a single lock service, or by a quorum of Redlock nodes.

@@ -9,7 +9,7 @@ use super::{
 use sim::command::{ClockChange, Command};
 use sim::ids::EventId;
 use sim::prelude::drawing::*;
-use sim::timeline_data::MessageOutcome;
+use sim::trace::timeline_data::MessageOutcome;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Pending, Plain, Violation};
 
 /// The maximum number of recent leases that the timeline shows. After an invariant violation the timeline may show more, because

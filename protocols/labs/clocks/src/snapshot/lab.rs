@@ -1,8 +1,8 @@
 //! The lab's metadata: its description, commands, fault model and guarantees.
 
 use super::{BankClient, Invariant, Settings};
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "snapshot",

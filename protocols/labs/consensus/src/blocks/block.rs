@@ -2,8 +2,8 @@
 //! sections 3 to 5).
 
 use super::{Coin, Payment};
+use sim::environment::random::{finalize_hash, mix_u64};
 use sim::prelude::*;
-use sim::random::{finalize_hash, mix_u64};
 
 /// The initial difficulty: the work that one block represents before any adjustment.
 pub const INITIAL_DIFFICULTY: u64 = 1_000;
@@ -162,7 +162,7 @@ impl BlockTree {
         let before = self.get(parent).map_or(Time::ZERO, |block| block.stamp);
         let stamp = wall_time.max(Time(before.0 + 1));
         let work = self.next_difficulty(block_time);
-        let contents = [u64::from(miner.raw()), stamp.0, sim::digest::hash_of(&payments)];
+        let contents = [u64::from(miner.raw()), stamp.0, sim::trace::digest::hash_of(&payments)];
         let hash = finalize_hash(contents.into_iter().fold(parent.hash, mix_u64));
         let id = BlockId { height: parent.height + 1, hash };
         Block { id, parent, miner, stamp, work, total: self.total_work() + work, payments: payments.into() }

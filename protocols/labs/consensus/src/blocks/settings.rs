@@ -1,7 +1,7 @@
 //! The lab's settings and potholes, and the values derived from them.
 
 use super::Invariant::*;
-use sim::relation::Relation;
+use sim::lab::relation::Relation;
 use sim::{ActorId, Parameters, Span};
 
 /// The node that writes and signs the log.

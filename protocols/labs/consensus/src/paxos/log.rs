@@ -2,7 +2,7 @@
 
 use crate::store::{ClientCommand, DEFAULT_KEY, Operation};
 use sim::prelude::*;
-use sim::timeline_data::ToValue;
+use sim::trace::timeline_data::ToValue;
 
 /// A ballot (proposal) number, where 0 means none. No two nodes use the same number (“Paxos Made Simple”, section 2.5): with five
 /// nodes, n1 uses 1, 6, 11 and so on.

@@ -10,7 +10,7 @@ use super::node::{LeaderState, PrepareState};
 use super::request_label::request_label;
 use super::{AcceptedValue, Actor, Ballot, Durable, PaxosNode, PaxosStore, ProposerRole, Slot};
 use sim::kit::inspector::*;
-use sim::timeline_data::Role;
+use sim::trace::timeline_data::Role;
 
 /// How many of each node's newest log slots the “Slots” panel shows.
 const MAX_CELLS_PER_ROW: u64 = 200;

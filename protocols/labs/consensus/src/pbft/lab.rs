@@ -3,8 +3,8 @@
 use super::Settings;
 use super::settings::MAX_CLOCK_DRIFT_PPB;
 use crate::requests::{APPEND_COMMAND, CAS_COMMAND, GET_COMMAND};
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "pbft",

@@ -32,34 +32,26 @@
 pub mod byzantine;
 mod catch_up;
 mod checkpoint;
+pub mod checks;
 pub mod client;
+pub(crate) mod display;
 pub mod durable;
 pub mod fact;
-mod figures;
 mod former_quorums;
-pub mod invariants;
 pub mod keys;
 mod lab;
-mod measure;
 pub mod message;
-pub mod monitor;
-mod names;
 mod normal_case;
-mod notes;
-mod raft_comparison;
 pub mod replica;
-mod scan;
 pub mod settings;
 pub mod signature_schemes;
 pub mod signed_messages;
-mod view;
 mod view_change;
-mod whiteboard;
 
+use checks::invariants::Invariant;
 use client::PbftClient;
 use durable::{DiskRecord, Durable};
 use fact::{ExecutionResult, Fact, RejectionReason};
-use invariants::Invariant;
 use keys::{Digest, Keyring, Signature, SignedStatement};
 use message::Message;
 use replica::{Replica, Role};
@@ -67,8 +59,12 @@ use settings::Settings;
 use signed_messages::{
     NewView, PreparedCertificate, Reply, Request, SequenceNumber, Snapshot, View, Vote, VotePhase,
 };
-use sim::network::Network;
+use sim::environment::network::Network;
 use sim::prelude::*;
+
+// `#[sim::protocol]` finds these modules by name.
+use checks::{invariants, monitor, scan};
+use display::{figures, measure, names, notes, view, whiteboard};
 
 /// The protocol of this lab: a key-value store replicated with PBFT.
 #[derive(Clone, Debug)]
@@ -102,7 +98,7 @@ pub enum Timer {
     relations = lab::relations,
     without(arrangement),
     nodes = settings.node_count(),
-    plots = figures::PLOTS,
+    plots = display::figures::PLOTS,
     lies = byzantine::BYZANTINE_BEHAVIOURS,
     roles = ["primary"],
     quick = ["signatures=tags", "real_ml_dsa=off"],

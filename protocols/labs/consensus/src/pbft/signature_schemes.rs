@@ -18,8 +18,8 @@ use ed25519_dalek::{Signature as Ed25519, Signer, SigningKey};
 use serde::Serializer;
 use sha2::{Digest as _, Sha512};
 use signatures::MlDsaKeyPair;
+use sim::environment::random::{finalize_hash, mix_u64};
 use sim::prelude::*;
-use sim::random::{finalize_hash, mix_u64};
 
 /// The signature scheme with which actors sign their messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Choice)]

@@ -24,11 +24,12 @@
 //! On a first reading, skip whatever is marked “Extension” or “Pothole” (a planted bug, off by default), and
 //! the calls to `context.rule` and `context.report_fact`, which only tell the app what happened.
 
+use super::display::narrate;
 use super::message::{RequestVote, RequestVoteReply};
 use super::node::{FollowerProgress, Role};
 use super::{
     BecameFollowerReason, Context, DiskRecord, EntryId, EntryPayload, Fact, LeaderState, MorePotholes,
-    RaftNode, Term, Timer, narrate,
+    RaftNode, Term, Timer,
 };
 use sim::prelude::*;
 

@@ -1,7 +1,7 @@
 //! The events that nodes and clients report. Monitors, timeline bands, measures and lesson conditions read them.
 
-use super::names::DISPLAY_NAMES;
-use super::phrases::describe_entry_range;
+use super::display::names::DISPLAY_NAMES;
+use super::display::phrases::describe_entry_range;
 use super::{Configuration, EntryId, LogIndex, Term};
 use sim::prelude::*;
 

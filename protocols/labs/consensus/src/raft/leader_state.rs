@@ -1,8 +1,8 @@
 //! What a node keeps only while it is the leader. Basic Raft needs just `progress`, which holds figure 2's
 //! nextIndex and matchIndex, and `waiting`. The other fields belong to the extensions.
 
+use super::extensions::reads::PendingRead;
 use super::node::{FollowerProgress, JoiningServer, LeadershipTransfer, Role};
-use super::reads::PendingRead;
 use super::{ClientResponse, Configuration, Context, LogIndex, Message, MessageBody, RaftNode, Settings};
 use crate::store::ClientCommand;
 use sim::prelude::*;

@@ -30,12 +30,13 @@
 //! the calls to `context.rule` and `context.report_fact`, which only tell the app what happened. `round`
 //! numbers the leader's heartbeats. Followers just echo it, and only `reads.rs` needs it.
 
+use super::display::narrate;
 use super::message::{AppendEntries, AppendEntriesOk};
 use super::node::{FollowerProgress, Role, WaitingClient};
 use super::progress::ConflictHint;
 use super::{
     ClientResponse, Context, DiskRecord, Entry, EntryId, EntryPayload, Fact, LogIndex, MorePotholes,
-    RaftNode, Timer, narrate, planted_bugs,
+    RaftNode, Timer, planted_bugs,
 };
 use crate::store::ClientCommand;
 use sim::prelude::*;

@@ -1,6 +1,6 @@
 //! The messages between nodes (figures 2 and 13; PreVote and TimeoutNow from Ongaro 2014), and between clients and nodes.
 
-use super::phrases::{describe_entry, describe_entry_range, describe_log_end};
+use super::display::phrases::{describe_entry, describe_entry_range, describe_log_end};
 use super::{Entry, EntryId, LogIndex, Snapshot, Term};
 use crate::store::{Operation, Response};
 use sim::prelude::*;

@@ -82,59 +82,44 @@
 //! `card.md` lists the differences from real implementations. Snapshots are small, single-server changes reach every
 //! configuration, and clients are few and never restart, so the lab needs no chunking, joint consensus or session expiry.
 
-mod admin_commands;
-mod admin_outcomes;
 mod byzantine;
+pub mod checks;
 pub mod client;
 pub mod configuration;
+pub(crate) mod display;
 pub mod durable;
 mod election;
 mod exercises;
 mod extensions;
 pub mod fact;
-mod figures;
-pub mod invariants;
 mod lab;
 mod leader_state;
 pub mod log;
 mod log_replication;
-mod measure;
 pub mod message;
-pub mod monitor;
-mod names;
-mod narrate;
 pub mod node;
-mod notes;
-#[cfg(test)]
-mod paper_tests;
 mod persistence;
-mod phrases;
-mod plain_pictures;
 mod planted_bugs;
-mod pre_vote;
-mod premises;
 mod progress;
-pub mod reads;
-mod scan;
 pub mod settings;
-mod snapshots;
 mod state_machine;
-mod transfer;
-mod view;
-mod whiteboard;
 
 pub use exercises::NODE_EXERCISES;
 
+use checks::invariants::Invariant;
 use client::RaftClient;
 use configuration::Configuration;
 use durable::{DiskRecord, Durable, Snapshot};
 use fact::{BecameFollowerReason, Fact};
-use invariants::Invariant;
 use log::{Entry, EntryId, EntryPayload, Log, LogIndex, Term};
 use message::{ClientResponse, Message, MessageBody};
 use node::{LeaderState, RaftNode};
 use settings::{MorePotholes, ReadMode, Settings};
 use sim::prelude::*;
+
+// `#[sim::protocol]` finds these modules by name.
+use checks::{monitor, scan};
+use display::{figures, measure, names, notes, view};
 
 /// The protocol of this lab: a key-value store replicated with Raft.
 #[derive(Clone, Debug)]
@@ -172,11 +157,11 @@ pub enum Timer {
     standard_layout,
     relations = lab::relations,
     without(arrangement, plots),
-    invariants = premises::Premise,
+    invariants = checks::premises::Premise,
     spares = settings.spares,
     lies = byzantine::BYZANTINE_BEHAVIOURS,
     roles = ["leader"],
-    whiteboard = plain_pictures::draw,
+    whiteboard = display::plain_pictures::draw,
     by_hand = crate::requests::to_user_command
 )]
 impl Protocol for RaftStore {
@@ -239,7 +224,7 @@ impl Protocol for RaftStore {
     fn bend(message: &Message, lie: &str, to: ActorId, _draw: u64) -> Option<Message> {
         // Tests replace tampered messages with messages of their own.
         #[cfg(test)]
-        if let Some(message) = paper_tests::take_injected_message() {
+        if let Some(message) = checks::paper_tests::take_injected_message() {
             return Some(message);
         }
         byzantine::tamper_with_message(message, lie, to)

@@ -6,12 +6,14 @@
 //!
 //! Read `election.rs` next, and then `log_replication.rs`.
 
+use super::display::narrate;
+use super::extensions::reads;
 use super::message::{AppendEntries, AppendEntriesOk, AppendEntriesRejected, RequestVote, RequestVoteReply};
 use super::persistence::PendingSync;
 use super::progress::ConflictHint;
 use super::{
     BecameFollowerReason, Configuration, Context, DiskRecord, Durable, Entry, EntryId, Event, Fact, Log,
-    LogIndex, Message, MessageBody, MorePotholes, Term, Timer, narrate, reads,
+    LogIndex, Message, MessageBody, MorePotholes, Term, Timer,
 };
 use crate::store::{ClientCommand, KeyValueStore};
 use sim::prelude::*;
@@ -268,8 +270,8 @@ impl RaftNode {
     }
 }
 
-pub use super::admin_commands::JoiningServer;
 pub use super::election::VoteTally;
+pub use super::extensions::admin_commands::JoiningServer;
+pub use super::extensions::transfer::LeadershipTransfer;
 pub use super::leader_state::{ClockReadings, LeaderState, WaitingClient};
 pub use super::progress::{FollowerProgress, ReplicationMode};
-pub use super::transfer::LeadershipTransfer;

@@ -5,8 +5,9 @@
 //! changes the state with `persist`, and replies with `send_when_durable`, which holds the reply back until
 //! then. If the node crashes first, the change may be lost, but so is the reply, and nobody has relied on it.
 
+use super::display::narrate;
 use super::node::Role;
-use super::{Context, DiskRecord, Fact, LogIndex, Message, MessageBody, RaftNode, narrate};
+use super::{Context, DiskRecord, Fact, LogIndex, Message, MessageBody, RaftNode};
 use sim::prelude::*;
 
 /// An fsync that is in progress.

@@ -1,11 +1,12 @@
 //! The wrong steps that the handlers take when a pothole is switched on. None of this is Raft.
 
+use super::display::narrate;
 use super::message::{AppendEntries, RequestVote};
 use super::node::{Role, WaitingClient};
 use super::progress::ConflictHint;
 use super::{
     BecameFollowerReason, ClientResponse, Context, DiskRecord, Entry, EntryId, Fact, LogIndex, Message,
-    MessageBody, MorePotholes, RaftNode, narrate,
+    MessageBody, MorePotholes, RaftNode,
 };
 use crate::store::{ClientCommand, Operation, Response};
 use sim::prelude::*;

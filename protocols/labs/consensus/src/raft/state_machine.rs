@@ -1,8 +1,9 @@
 //! What every node does with committed entries: it applies them in order (§5.3), and skips duplicate
 //! requests (§8).
 
+use super::display::narrate;
 use super::node::{Role, WaitingClient};
-use super::{ClientResponse, Context, Entry, EntryId, EntryPayload, Fact, LogIndex, RaftNode, narrate};
+use super::{ClientResponse, Context, Entry, EntryId, EntryPayload, Fact, LogIndex, RaftNode};
 use crate::store::{ClientCommand, Response};
 use sim::prelude::*;
 

@@ -1,8 +1,8 @@
 //! The lab's description, its commands, and the guarantees that it claims.
 
 use super::{FailureDetector, Invariant, Settings};
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "swim",

@@ -1,7 +1,7 @@
 //! The lab's settings and potholes, and the values derived from them.
 
 use super::Invariant;
-use sim::relation::Relation;
+use sim::lab::relation::Relation;
 use sim::{ActorId, ParameterValue, Parameters, Span};
 
 /// The algorithm with which a member detects that another member has failed.

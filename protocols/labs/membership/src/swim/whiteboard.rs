@@ -7,7 +7,7 @@ use super::Invariant::{self, *};
 use super::{Actor, Fact, FailureDetector, MemberStatus, Settings, Swim};
 use ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 use sim::prelude::drawing::*;
-use sim::timeline_data::TimelineActorState;
+use sim::trace::timeline_data::TimelineActorState;
 
 /// How many recent protocol periods the diagram of suspicions and declared deaths covers.
 const TIMELINE_LENGTH_IN_PERIODS: u64 = 40;

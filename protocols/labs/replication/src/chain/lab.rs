@@ -2,8 +2,8 @@
 
 use super::{Invariant, Settings, StandbyAckPolicy, Topology};
 use crate::notes::SettingNotes;
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "chain",

@@ -2,7 +2,7 @@
 
 use super::ChainConfig;
 use super::Invariant::{AckedWriteSurvives, ExactlyOnceInOrder};
-use sim::relation::Relation;
+use sim::lab::relation::Relation;
 use sim::{ActorId, Span};
 
 pub use super::config::Topology;

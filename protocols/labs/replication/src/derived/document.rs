@@ -2,7 +2,7 @@
 
 use sim::client::excerpt;
 use sim::prelude::*;
-use sim::timeline_data::ToValue;
+use sim::trace::timeline_data::ToValue;
 use std::fmt;
 
 /// The names of the tenants, the organisations that share the store, indexed by [`DocumentId::customer`].

@@ -3,8 +3,8 @@
 use super::settings::{Potholes, node_id_of};
 use super::{FreshnessPolicy, Invariant, ServiceKind, Settings};
 use crate::notes::SettingNotes;
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "derived",

@@ -1,7 +1,7 @@
 //! The lab's settings and potholes (injected bugs), and the time bounds derived from them.
 
 use super::Invariant::{RequestedDocumentReturned, TenantIsolation};
-use sim::relation::Relation;
+use sim::lab::relation::Relation;
 use sim::{ActorId, Span};
 
 pub use super::fact::node_id_of;

@@ -3,8 +3,8 @@
 use super::Invariant::{self, *};
 use super::Settings;
 use crate::notes::SettingNotes;
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "documents",

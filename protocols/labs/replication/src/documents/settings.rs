@@ -2,7 +2,7 @@
 
 use super::Invariant::*;
 use super::device::MAX_CHANGES_PER_BATCH;
-use sim::relation::Relation;
+use sim::lab::relation::Relation;
 use sim::{ActorId, Span};
 
 /// The settings of a run.

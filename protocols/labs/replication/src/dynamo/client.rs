@@ -8,13 +8,12 @@
 //! assigns the write's ID, and two versions with the same ID are one version. The paper has no way to tell a retried put from a
 //! new one.
 
+use super::display::narrate;
 use super::message::{self, KeyOperation};
 use super::node::ring_from_members;
 use super::ring::key_ring_position;
 use super::settings::Workload;
-use super::{
-    ClientResponse, Context, Dot, Fact, Key, Message, ResponseVersionInfo, Timer, VectorClock, narrate,
-};
+use super::{ClientResponse, Context, Dot, Fact, Key, Message, ResponseVersionInfo, Timer, VectorClock};
 use super::{ConflictResolution, DynamoLab, MembershipView, QuorumGuarantees, Settings};
 use crate::arguments::{parse_key_value, require_non_empty, split_off_target_node};
 use sim::client::{UniqueValueGenerator, next_node, random_actor_among};
@@ -251,7 +250,7 @@ impl Requests for ClientState {
             ClientResponse::Found { values, clock } => {
                 context.report_fact(answered(ResponseVersionInfo::Saw(clock.clone(), Arc::clone(&values))));
                 if context.settings().conflicts != ConflictResolution::KeepSiblings {
-                    context.annotate(super::freshness::SingleWinner);
+                    context.annotate(super::checks::freshness::SingleWinner);
                 }
                 client.memory.record_read(&pending.request.key, &values, &clock);
                 if pending.request.what == (ClientOperation::Get { merge: true }) && values.len() > 1 {

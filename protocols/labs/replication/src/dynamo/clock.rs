@@ -13,7 +13,7 @@
 //! but not its second has the clock `n1:1,3`. A client's own writes leave no gaps, because it knows them all.
 
 use sim::prelude::*;
-use sim::timeline_data::ToValue;
+use sim::trace::timeline_data::ToValue;
 use smallvec::SmallVec;
 use std::fmt;
 
@@ -209,7 +209,7 @@ impl FromIterator<Dot> for VectorClock {
 mod tests {
     use super::*;
     use proptest::prelude::*;
-    use sim::ordered::SortedSet;
+    use sim::collections::ordered::SortedSet;
 
     fn dot(node: u16, count: u64) -> Dot {
         Dot { who: ActorId::node(node), count }

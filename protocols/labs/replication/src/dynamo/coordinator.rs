@@ -5,15 +5,14 @@
 //! owner that does not respond is replaced by the next node in the preference list, which stores the version as a hint for that
 //! owner. A sloppy quorum counts such a fallback's response and a strict quorum does not (`Node::counts_towards_quorum`).
 
+use super::display::narrate;
 use super::message::{KeyOperation, KeyRequest, StoreReason, format_read_values};
 use super::node::DeferredAction;
 use super::replica::StoreOptions;
 use super::ring::key_ring_position;
 use super::settings::{CoordinatorSelection, ReadRepair};
 use super::version::{ConflictResolution, TOMBSTONE_TEXT, WriteTimestamp};
-use super::{
-    ClientResponse, Context, DiskRecord, Dot, Fact, Key, Message, Node, Timer, Version, VersionSet, narrate,
-};
+use super::{ClientResponse, Context, DiskRecord, Dot, Fact, Key, Message, Node, Timer, Version, VersionSet};
 use sim::prelude::*;
 use smallvec::SmallVec;
 

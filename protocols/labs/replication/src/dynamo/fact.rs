@@ -68,7 +68,7 @@ pub enum Fact {
     #[matters]
     Left { node: ActorId },
     /// A node rejected a command.
-    #[says("{me} rejects the command: {}", super::names::DISPLAY_NAMES.reword(reason))]
+    #[says("{me} rejects the command: {}", super::display::names::DISPLAY_NAMES.reword(reason))]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("{me} gets no response from {node} and suspects that it has failed")]

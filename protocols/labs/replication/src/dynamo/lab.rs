@@ -4,8 +4,8 @@ use super::settings::{LatencyDistribution, Potholes, Workload};
 use super::{Invariant, Settings};
 use crate::notes::SettingNotes;
 use sim::figure::{Plot, PlotSeries, PlottedQuantity};
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "dynamo",
@@ -146,7 +146,7 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
+    let mut notes = SettingNotes::new(parameters, super::display::names::DISPLAY_NAMES);
     let effective = Settings::of(parameters);
     let node_count = settings.nodes + settings.spares;
     if settings.n > node_count {

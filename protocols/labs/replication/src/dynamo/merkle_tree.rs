@@ -7,8 +7,8 @@
 
 use super::ring::key_ring_position;
 use super::{Key, RingRange, Version, VersionSet};
+use sim::environment::random::{finalize_hash, mix_u64};
 use sim::prelude::*;
-use sim::random::{finalize_hash, mix_u64};
 
 /// The depth of a Merkle tree: how many times the root's range of the ring is halved to reach a leaf.
 pub const TREE_DEPTH: u8 = 4;

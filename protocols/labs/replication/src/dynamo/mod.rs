@@ -65,48 +65,42 @@
 //!
 //! The rule card, `card.md`, lists them.
 
+pub mod checks;
 pub mod client;
 pub mod clock;
 pub mod coordinator;
+pub mod display;
 pub mod fact;
-mod figures;
-mod freshness;
 mod in_flight;
-pub mod invariants;
 mod lab;
-mod measure;
 pub mod members;
 pub mod merkle_tree;
 pub mod message;
-pub mod monitor;
-mod names;
-mod narrate;
 pub mod node;
 pub mod repair;
-mod replaced_values;
 mod replica;
 pub mod ring;
-mod scan;
 pub mod settings;
-pub mod staleness_model;
 pub mod store;
 pub mod version;
-mod view;
-mod whiteboard;
 
+use checks::invariants::Invariant;
 use client::ClientState;
 use clock::{Dot, VectorClock};
 use fact::{Fact, QuorumGuarantees, ResponseVersionInfo};
-use invariants::Invariant;
 use members::MembershipView;
 use message::{ClientResponse, Message};
 use node::Node;
 use ring::{Ring, RingRange};
 use settings::Settings;
-use sim::network::Network;
+use sim::environment::network::Network;
 use sim::prelude::*;
 use store::{DiskRecord, Durable, Key};
 use version::{ConflictResolution, Version, VersionSet};
+
+// `#[sim::protocol]` finds these modules by name.
+use checks::{invariants, monitor, scan};
+use display::{figures, measure, names, view, whiteboard};
 
 /// The Dynamo protocol, as the simulator runs it.
 #[derive(Clone, Debug)]

@@ -3,11 +3,10 @@
 //! All nodes have the same role. Any node coordinates any request ([`super::coordinator`]), stores the keys that the ring assigns
 //! to it (`replica`) and synchronises with the other replicas ([`super::repair`]).
 
+use super::display::narrate;
 use super::in_flight::{CoordinatedRequest, Handoff, RequestDeduplicationEntry};
 use super::ring::key_ring_position;
-use super::{
-    Context, DiskRecord, Durable, Event, Fact, Key, MembershipView, Message, Ring, Settings, Timer, narrate,
-};
+use super::{Context, DiskRecord, Durable, Event, Fact, Key, MembershipView, Message, Ring, Settings, Timer};
 use DeferredAction::{AckLocalReplicaWrite, DeliverLocalReplicaRead};
 use sim::command::GoalOutcome;
 use sim::prelude::*;

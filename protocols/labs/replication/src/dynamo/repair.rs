@@ -1,12 +1,13 @@
 //! Background repair: hinted handoff (§4.6), moving keys to their new owners after a membership change (§4.9), and anti-entropy
 //! with Merkle trees (§4.7). It also purges expired tombstones, as Cassandra does.
 
+use super::display::narrate;
 use super::merkle_tree::{MerkleNode, MerkleTree};
 use super::message::StoreReason;
 use super::node::pick_round_robin;
 use super::replica::StoreOptions;
 use super::ring::key_ring_position;
-use super::{Context, Fact, Key, Message, Node, RingRange, VersionSet, narrate};
+use super::{Context, Fact, Key, Message, Node, RingRange, VersionSet};
 use sim::prelude::*;
 
 pub use super::in_flight::Handoff;

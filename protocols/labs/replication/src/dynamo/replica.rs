@@ -1,6 +1,7 @@
 //! The replica's side of a node. It merges incoming versions into its store, and acknowledges them only once they are durable.
 
-use super::{Context, DiskRecord, Fact, Key, Message, Node, VectorClock, VersionSet, narrate};
+use super::display::narrate;
+use super::{Context, DiskRecord, Fact, Key, Message, Node, VectorClock, VersionSet};
 use sim::prelude::*;
 
 /// Options for storing a key's versions on a node. They say whether to store them as a hint, and whether to update the node's

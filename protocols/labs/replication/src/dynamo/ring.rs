@@ -7,8 +7,8 @@
 //! A node's tokens are hashes of its ID, so the membership alone determines the ring. (Dynamo originally chose tokens at random
 //! and gossiped them; §6.2, strategy 1.)
 
+use sim::environment::random::{finalize_hash, mix_u64};
 use sim::prelude::*;
-use sim::random::{finalize_hash, mix_u64};
 
 /// The salt for token hashes. It is chosen so that five nodes with four tokens each share the ring evenly. It also gives the key
 /// `list`, which the lessons use as their example, the preference list n1 to n5.

@@ -1,9 +1,9 @@
 //! The lab's settings and potholes (injected bugs), and the guarantees and time bounds derived from them.
 
-use super::invariants::Invariant::*;
+use super::checks::invariants::Invariant::*;
 use super::{ConflictResolution, QuorumGuarantees};
-use sim::network::{LatencyModel, LinkProfile, Network};
-use sim::relation::Relation;
+use sim::environment::network::{LatencyModel, LinkProfile, Network};
+use sim::lab::relation::Relation;
 use sim::{Parameters, Span};
 
 /// The settings of a run.

@@ -1,13 +1,14 @@
 //! A broker: its replicas of all partitions, its disk, and the metadata from the controller. For each partition it acts as the
 //! leader ([`super::leader`]) or as a follower (`follower`).
 
+use super::checks::monitor::RecordPosition;
 use super::controller::Takeover;
 use super::coordinator_state::{COORDINATOR_PARTITION, VolatileCoordinatorState};
+use super::display::narrate;
 use super::leader_state::LeaderState;
 use super::message::{BrokerHeartbeat, DivergingEpoch, FetchResponse};
 use super::metadata::PartitionMetadata;
-use super::monitor::RecordPosition;
-use super::{BrokerResponse, ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message, narrate};
+use super::{BrokerResponse, ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message};
 use super::{PartitionLog, Timer};
 use crate::caller::ReplyTo;
 use sim::command::GoalOutcome;
@@ -232,12 +233,12 @@ impl Broker {
 
     /// Returns the role to display, which is leader if the broker leads any partition. Epochs are per partition, so none is shown
     /// if there are several partitions.
-    pub fn display_role(&self) -> sim::timeline_data::Role {
+    pub fn display_role(&self) -> sim::trace::timeline_data::Role {
         let mut epochs = self.metadata.topic_partitions().map(|(_, partition)| partition.epoch);
         let version = epochs.next().filter(|_| epochs.next().is_none()).unwrap_or(0);
         match self.highest_epoch_as_leader() {
-            Some(_) => sim::timeline_data::Role::new(RoleCategory::Leader, "leader", version),
-            None => sim::timeline_data::Role::new(RoleCategory::Follower, "follower", version),
+            Some(_) => sim::trace::timeline_data::Role::new(RoleCategory::Leader, "leader", version),
+            None => sim::trace::timeline_data::Role::new(RoleCategory::Follower, "follower", version),
         }
     }
 

@@ -8,12 +8,11 @@
 //! coordinator.
 
 use super::coordinator::COORDINATOR_PARTITION;
+use super::display::names::modernize_legacy_label;
+use super::display::narrate;
 use super::fact::{ACKS_ZERO_RESPONSE, ObservedRecord, SentRecord};
 use super::metadata::preferred_leader;
-use super::names::modernize_legacy_label;
-use super::{
-    Acks, BrokerRequest, BrokerResponse, Context, Fact, Message, ProducerSequence, Settings, Timer, narrate,
-};
+use super::{Acks, BrokerRequest, BrokerResponse, Context, Fact, Message, ProducerSequence, Settings, Timer};
 use sim::client::{UniqueValueGenerator, excerpt, next_node};
 use sim::prelude::*;
 
@@ -448,7 +447,7 @@ pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
         ("send", Some(value)) => Some(format!("send {client} {value} to {key}")),
         ("poll", Some(offset)) => Some(format!("poll {client} {offset} of {key}")),
         ("txn", _) => {
-            let records = super::lost_records::records_written_by(operation);
+            let records = super::checks::lost_records::records_written_by(operation);
             let (first_partition, _) = records.first()?;
             let values = join_with(records.iter().map(|(_, value)| value), " ");
             Some(format!("transact {client} {values} to {first_partition}"))

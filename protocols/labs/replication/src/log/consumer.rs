@@ -3,10 +3,11 @@
 //! A consumer commits after processing a record, so after a crash its successor may process that record again (at least once). A
 //! consumer that commits before processing may skip the record instead (at most once).
 
+use super::checks::monitor::RecordPosition;
 use super::coordinator::COORDINATOR_PARTITION;
+use super::display::narrate;
 use super::metadata::preferred_leader;
-use super::monitor::RecordPosition;
-use super::{BrokerRequest, BrokerResponse, Context, Event, Fact, Message, Timer, narrate};
+use super::{BrokerRequest, BrokerResponse, Context, Event, Fact, Message, Timer};
 use sim::client::next_node;
 use sim::prelude::*;
 

@@ -1,9 +1,10 @@
 //! The controller, which elects partition leaders and maintains the ISRs. Kafka's controller is a Raft cluster. Here it is a
 //! single node with a disk, and the metadata does not change while it is down.
 
+use super::display::narrate;
 use super::message::{AlterPartition, BrokerHeartbeat};
 use super::metadata::BrokerRegistration;
-use super::{ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message, Timer, narrate};
+use super::{ClusterMetadata, Context, DiskRecord, Durable, Event, Fact, Message, Timer};
 use sim::command::GoalOutcome;
 use sim::prelude::*;
 

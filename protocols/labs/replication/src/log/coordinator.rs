@@ -3,8 +3,9 @@
 //! Its entire state is the latest record of an internal log, p0, which is replicated like any other partition. The leader of p0
 //! is the coordinator. It responds only after the state behind a response is committed, so its successor has that state too.
 
+use super::display::narrate;
 use super::leader::{DeferredRequest, DeferredResponseCondition};
-use super::{Broker, BrokerResponse, Context, PartitionLog, RecordContent, narrate};
+use super::{Broker, BrokerResponse, Context, PartitionLog, RecordContent};
 use crate::caller::ReplyTo;
 use sim::prelude::*;
 

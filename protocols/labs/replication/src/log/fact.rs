@@ -1,6 +1,6 @@
 //! Facts that brokers, the controller and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
-use super::names::modernize_legacy_label;
+use super::display::names::modernize_legacy_label;
 use sim::prelude::*;
 
 pub(super) const CONTROLLER_ROLE: Role = Role::new(RoleCategory::Learner, "controller", 0);

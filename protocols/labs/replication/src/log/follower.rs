@@ -1,8 +1,9 @@
 //! The follower's side of a broker. It fetches the leader's records and truncates any that diverge (KRP 3.2).
 
+use super::checks::monitor::{RecordEpoch, RecordPosition};
+use super::display::narrate;
 use super::message::{DivergingEpoch, FetchResponse};
-use super::monitor::{RecordEpoch, RecordPosition};
-use super::{Broker, Context, DiskRecord, Fact, Message, PartitionRole, Timer, narrate};
+use super::{Broker, Context, DiskRecord, Fact, Message, PartitionRole, Timer};
 
 impl Broker {
     /// Requests the records after the follower's log end. A fetch acknowledges all earlier records as durable, so it is sent only

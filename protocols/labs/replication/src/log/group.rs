@@ -5,8 +5,9 @@
 //! partition may have been reassigned.
 
 use super::coordinator_state::CoordinatorSnapshot;
+use super::display::narrate;
 use super::message::{Heartbeat, OffsetCommit};
-use super::{Broker, BrokerRequest, BrokerResponse, Context, Fact, narrate};
+use super::{Broker, BrokerRequest, BrokerResponse, Context, Fact};
 use crate::caller::ReplyTo;
 use sim::prelude::*;
 

@@ -3,8 +3,8 @@
 use super::settings::FsyncPolicy;
 use super::{Acks, Invariant, Settings};
 use crate::notes::{SettingNotes, differs_from_default};
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "log",
@@ -73,7 +73,7 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
+    let mut notes = SettingNotes::new(parameters, super::display::names::DISPLAY_NAMES);
     if settings.min_insync > settings.brokers {
         notes.add_note(
             "{min_insync} exceeds {brokers}, so records with acks=all, transactions and offset commits are \

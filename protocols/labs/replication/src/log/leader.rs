@@ -1,15 +1,14 @@
 //! The leader's side of a broker. It appends records, serves fetches and tracks each follower's log end offset. Those offsets
 //! determine the high watermark, the acknowledgements and the ISR.
 
+use super::checks::monitor::RecordPosition;
 use super::coordinator_state::COORDINATOR_PARTITION;
+use super::display::narrate;
 use super::message::{
     AlterPartition, DivergingEpoch, EndTxn, FetchResponse, Heartbeat, OffsetCommit, Produce, WriteTxnMarkers,
 };
-use super::monitor::RecordPosition;
 use super::records::SequenceCheckResult;
-use super::{
-    Acks, Broker, BrokerRequest, BrokerResponse, Context, DiskRecord, Fact, Message, PartitionLog, narrate,
-};
+use super::{Acks, Broker, BrokerRequest, BrokerResponse, Context, DiskRecord, Fact, Message, PartitionLog};
 use super::{PartitionRole, ProducerSequence, Record, RecordContent};
 use crate::caller::ReplyTo;
 use sim::prelude::*;

@@ -1,8 +1,8 @@
 //! Messages between clients and brokers, between followers and leaders, and between brokers and the controller.
 
 use super::coordinator_state::{COORDINATOR_PARTITION, TransactionMarker};
+use super::display::names::modernize_legacy_label;
 use super::fact::join_node_ids;
-use super::names::modernize_legacy_label;
 use super::{Acks, ClusterMetadata, ProducerSequence, Record};
 use sim::kit::strip_incarnation_bits;
 use sim::prelude::*;

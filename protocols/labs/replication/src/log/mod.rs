@@ -60,43 +60,33 @@
 //! The rule card, `card.md`, lists them.
 
 pub mod broker;
+pub mod checks;
 pub mod client;
 pub mod consumer;
 pub mod controller;
 pub mod coordinator;
 mod coordinator_state;
+pub(crate) mod display;
 pub mod durable;
 mod fact;
-mod figures;
 mod follower;
 pub mod group;
-pub mod invariants;
 mod lab;
 pub mod leader;
 mod leader_state;
-mod lost_records;
-mod measure;
 pub mod message;
 pub mod metadata;
-pub mod monitor;
-mod names;
-mod narrate;
-mod processing_checker;
 pub mod records;
-mod replication_checker;
-mod scan;
 pub mod settings;
 pub mod transaction;
-mod view;
-mod whiteboard;
 
 use broker::{Broker, PartitionRole};
+use checks::invariants::Invariant;
 use client::ClientState;
 use consumer::Consumer;
 use controller::Controller;
 use durable::{DiskRecord, Durable};
 pub use fact::Fact;
-use invariants::Invariant;
 use message::{BrokerRequest, BrokerResponse, Message};
 use metadata::ClusterMetadata;
 use records::{PartitionLog, ProducerSequence, Record, RecordContent};
@@ -104,6 +94,10 @@ use settings::{Acks, Settings};
 use sim::figure::PlottedQuantity;
 use sim::prelude::*;
 use std::cmp::Reverse;
+
+// `#[sim::protocol]` finds these modules by name.
+use checks::{invariants, monitor, scan};
+use display::{figures, measure, names, view, whiteboard};
 
 /// Kafka's replication protocol, based on in-sync replicas.
 #[derive(Clone, Debug)]
@@ -208,6 +202,7 @@ impl Protocol for KafkaLogLab {
     }
 
     fn initial_value(quantity: PlottedQuantity, settings: &Settings) -> Option<(ActorId, f64)> {
-        (quantity == measure::ISR_SIZE_METRIC).then(|| (settings.controller_id(), settings.brokers.into()))
+        (quantity == display::measure::ISR_SIZE_METRIC)
+            .then(|| (settings.controller_id(), settings.brokers.into()))
     }
 }

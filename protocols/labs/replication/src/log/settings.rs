@@ -1,9 +1,9 @@
 //! The lab's settings and potholes (injected bugs), and the node IDs and time bounds derived from them.
 
+use super::checks::invariants::Invariant::*;
 use super::coordinator_state::COORDINATOR_PARTITION;
-use super::invariants::Invariant::*;
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 /// When a producer considers a record written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Choice)]

@@ -8,9 +8,10 @@
 //! transaction therefore cannot be mistaken for part of the next one.
 
 use super::coordinator::{COORDINATOR_PARTITION, CoordinatorSnapshot};
+use super::display::narrate;
 use super::leader::{DeferredRequest, DeferredResponseCondition};
 use super::message::{EndTxn, WriteTxnMarkers};
-use super::{Broker, BrokerRequest, BrokerResponse, Context, Fact, Message, RecordContent, narrate};
+use super::{Broker, BrokerRequest, BrokerResponse, Context, Fact, Message, RecordContent};
 use crate::caller::ReplyTo;
 use sim::ActorId;
 

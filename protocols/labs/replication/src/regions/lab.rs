@@ -3,9 +3,9 @@
 use super::settings::{Potholes, ReadPolicy, VoterPlacement};
 use super::{Invariant, NODE_COUNT, Region, Settings};
 use crate::notes::SettingNotes;
+use sim::environment::sites::Sites;
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
-use sim::sites::Sites;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "regions",

@@ -3,7 +3,7 @@
 use super::Invariant::{AckedWriteSurvives, DataResidency, DeposedLeaderNeverAcks};
 use super::{NODE_COUNT, RangeId};
 use crate::chain::settings::drift_safe_lease_duration;
-use sim::relation::Relation;
+use sim::lab::relation::Relation;
 use sim::{ActorId, Span};
 
 pub use super::region::VoterPlacement;

@@ -2,8 +2,8 @@
 
 use super::measure::measure;
 use sim::bars;
+use sim::environment::random::RandomPurpose;
 use sim::prelude::figures::*;
-use sim::random::RandomPurpose;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 

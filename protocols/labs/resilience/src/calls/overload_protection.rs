@@ -273,7 +273,7 @@ impl CalleeOverloadGuard {
 mod tests {
     use super::*;
     use sim::Parameters;
-    use sim::random::RandomPurpose;
+    use sim::environment::random::RandomPurpose;
 
     fn settings(set: &[&str]) -> Settings {
         let mut parameters = Parameters::defaults(Settings::PARAMETERS);

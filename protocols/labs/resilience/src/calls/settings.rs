@@ -1,8 +1,8 @@
 //! The lab's settings and potholes, and the values derived from them.
 
 use super::Invariant::*;
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 /// The overload lab's settings, such as the cluster size, load, timeouts and retry policy.
 #[derive(Clone, Debug, sim::Settings)]

@@ -1,8 +1,8 @@
 //! The lab's metadata: its description, commands, tolerated faults, guarantees and layout.
 
 use super::{DATABASE_NODE, Invariant, PLATFORM_NODE, Settings};
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "functions",

@@ -2,8 +2,8 @@
 
 use super::settings::RetryPolicy;
 use super::{Invariant, Settings, WORKFLOW_SERVICE_NODE};
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "jobs",

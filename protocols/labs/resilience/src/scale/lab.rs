@@ -1,8 +1,8 @@
 //! The lab's metadata: its description, commands, tolerated faults, guarantees and layout.
 
 use super::{Architecture, Invariant, ORDER_STEPS, ReadPolicy, Settings};
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "scale",

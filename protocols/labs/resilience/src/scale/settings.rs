@@ -1,8 +1,8 @@
 //! The lab's settings and potholes, and the values derived from them.
 
 use super::{Invariant::*, ORDER_STEPS, OrderStep};
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 /// The maximum number of entries that a server applies before it handles new messages.
 pub const MAX_ENTRIES_APPLIED_PER_BATCH: u64 = 8;

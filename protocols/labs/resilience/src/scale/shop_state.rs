@@ -5,8 +5,8 @@
 
 use super::{Order, OrderId, OrderStep};
 use OrderStepDecision::{Duplicate, New, Superseded};
-use sim::digest::mix_into_hash;
 use sim::prelude::*;
+use sim::trace::digest::mix_into_hash;
 
 /// How far one step, such as reserving or charging, has been applied to a client's latest order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

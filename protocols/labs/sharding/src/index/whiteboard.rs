@@ -2,7 +2,7 @@
 
 use super::{Actor, Fact, Invariant, MetadataOutageLab, Settings, fact};
 use sim::prelude::drawing::*;
-use sim::timeline_data::TimelineActorState;
+use sim::trace::timeline_data::TimelineActorState;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, SeriesColour, Violation};
 
 /// The length of virtual time that the whiteboard's load chart and outage timeline show. Early in a run they show 8 s instead, so
@@ -240,7 +240,7 @@ fn client_lane(past: &TraceSoFar<'_>, (from, to): (Time, Time), highlight_failur
         let facts = past.facts::<Fact>((start, end)).map(|(.., fact)| fact);
         let served = facts.clone().filter(|fact| matches!(fact, Fact::Answered { .. })).count();
         let failed = facts.filter(|fact| matches!(fact, Fact::ClientGaveUp)).count();
-        let is_waiting = |request: &sim::timeline_data::OperationRecord| {
+        let is_waiting = |request: &sim::trace::timeline_data::OperationRecord| {
             request.invoked <= start && request.completed.is_none_or(|at| at > end)
         };
         let (text, style) = if served > failed {

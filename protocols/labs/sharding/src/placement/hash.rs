@@ -1,6 +1,6 @@
 //! The hash functions used for placement. They are fully specified here, so they give the same results on every platform.
 
-use sim::random::finalize_hash;
+use sim::environment::random::finalize_hash;
 
 /// The output of SplitMix64 at index `number` for seed 0 (Steele, Lea and Flood 2014), which is a good hash of a small integer.
 pub const fn splitmix(number: u64) -> u64 {

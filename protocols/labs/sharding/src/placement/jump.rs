@@ -22,7 +22,7 @@ pub fn jump_consistent_hash(mut key: u64, buckets: u32) -> u32 {
 mod tests {
     use super::super::hash::fnv1a;
     use super::*;
-    use sim::random::finalize_hash;
+    use sim::environment::random::finalize_hash;
 
     #[test]
     fn buckets_are_as_published() {

@@ -8,7 +8,7 @@ use super::settings::KeyDistribution;
 use super::{Context, Fact, Message, Settings, Shard, ShardMap, ShardingLab, Timer};
 use sim::client::{UniqueValueGenerator, excerpt, strip_target_node_argument, unique_value};
 use sim::prelude::*;
-use sim::timeline_data::ToValue;
+use sim::trace::timeline_data::ToValue;
 
 pub(super) use sim::client::key_value_operation_to_command as to_user_command;
 
@@ -205,7 +205,7 @@ pub fn parse_key(word: &str) -> Result<u16, String> {
 mod tests {
     use super::super::settings::tests::settings;
     use super::*;
-    use sim::random::RandomPurpose;
+    use sim::environment::random::RandomPurpose;
 
     fn read(verb: &str, words: &str) -> Result<ClientRequest, String> {
         ClientState::read(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())

@@ -3,8 +3,8 @@
 use super::client::parse_key;
 use super::tokens::Token;
 use super::{ClientState, Invariant, Settings};
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "sharding",

@@ -3,8 +3,8 @@
 use super::{Invariant, Shard, ShardId, ShardMap};
 use crate::placement::hash::splitmix;
 use crate::placement::{PlacementParameters, PlacementScheme, assign_shards};
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 /// The key distribution of the generated requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]

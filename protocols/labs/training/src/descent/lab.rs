@@ -2,8 +2,8 @@
 
 use super::GradientExchange::RingAllReduce;
 use super::{Invariant, Settings};
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 /// The ID of the fault in which a worker silently corrupts the gradients that it sends.
 pub(super) const CORRUPT_GRADIENT_FAULT_ID: &str = "miscount";

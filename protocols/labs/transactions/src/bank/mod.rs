@@ -190,7 +190,7 @@ pub(crate) fn violated_invariant_names(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim::parameter::ParameterKind;
+    use sim::lab::parameter::ParameterKind;
 
     const BRANCHES: AccountPlacement =
         AccountPlacement { first: 3, shards: 3, accounts: 7, opening: Coins(100) };

@@ -1,8 +1,8 @@
 //! The lab's metadata: its description, commands, fault model, guarantees and layout.
 
 use super::{Invariant, Isolation, ReadMode, Settings};
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "percolator",

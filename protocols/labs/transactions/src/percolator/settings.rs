@@ -3,7 +3,7 @@
 use super::Invariant::{Atomicity, NoHouseholdOverdrawn};
 use crate::bank::Coins;
 use crate::household::{Account, WorkloadMix};
-use sim::relation::Relation;
+use sim::lab::relation::Relation;
 use sim::{ActorId, Span};
 
 /// The isolation level.

@@ -70,7 +70,7 @@ use message::{AttemptResponse, Message};
 use replica::Replica;
 use replica_core::ReplicaCore;
 use settings::{ReadMode, Settings};
-use sim::clock::InherentClockError;
+use sim::environment::clock::InherentClockError;
 use sim::prelude::*;
 use txn::{BalanceChanges, LockSet, PreparedParticipantState, TransactionAttempt};
 

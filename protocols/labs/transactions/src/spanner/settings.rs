@@ -5,9 +5,9 @@ use super::groups::GroupLayout;
 use crate::bank::Coins;
 use crate::household::WorkloadMix;
 use clocks::truetime::TimeInterval;
-use sim::clock::InherentClockError;
+use sim::environment::clock::InherentClockError;
+use sim::lab::relation::Relation;
 use sim::prelude::*;
-use sim::relation::Relation;
 
 /// Whether a read-only transaction reads at the current time or at a past timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]

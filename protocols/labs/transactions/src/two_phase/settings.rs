@@ -2,7 +2,7 @@
 
 use super::Invariant;
 use crate::bank::{AccountPlacement, Coins};
-use sim::relation::Relation;
+use sim::lab::relation::Relation;
 use sim::{ActorId, Parameters, Span};
 
 /// The deadlock policy: what a transaction does when it finds an account locked.

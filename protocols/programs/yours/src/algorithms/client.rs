@@ -3,10 +3,10 @@
 use super::Configured;
 use super::errors::WorkloadError;
 use super::history::{self, History};
-use crate::budgets::InvariantBudget;
-use crate::python_node::WorkloadScript;
+use crate::actors::budgets::InvariantBudget;
+use crate::languages::python::WorkloadScript;
+use crate::languages::value_conversion::summarize_json_for_trace;
 use crate::settings::Settings;
-use crate::value_conversion::summarize_json_for_trace;
 use serde_json::{Map, Value as Json, json};
 use sim::client::{check_target_node, excerpt, strip_target_node_argument};
 use sim::prelude::*;

@@ -3,15 +3,15 @@
 use super::assumptions::{self, Assumptions};
 use super::history::History;
 use super::{Algorithm, FAMILY, Files, OWN_LAB_ID};
-use crate::groups::{GroupPlan, icon_named};
-use crate::invariants::Invariant::OneLeaderPerTerm;
-use crate::names::DISPLAY_NAMES;
+use crate::actors::groups::{GroupPlan, icon_named};
+use crate::checks::invariants::Invariant::OneLeaderPerTerm;
+use crate::display::names::DISPLAY_NAMES;
 use crate::settings::Settings;
 use sim::client::parse_node;
 use sim::kit::capitalized;
+use sim::lab::parameter::ParameterKind;
 use sim::lab::{Invariant, InvariantMode, Pothole};
 use sim::names::{DisplayNames, Name, NameKind};
-use sim::parameter::ParameterKind;
 use sim::prelude::*;
 use sim::rules::RuleCard;
 use sim::{Lab, Parameter, ProgramSource};
@@ -261,7 +261,7 @@ impl Header {
                 }
                 self.node_range = Some((min, max));
             }
-            "scope" => self.scope = Some(value.parse::<sim::every_order::Scope>().map(|_| value)?),
+            "scope" => self.scope = Some(value.parse::<sim::lab::every_order::Scope>().map(|_| value)?),
             "max_clients" => self.max_clients = Some(parsed(value)?),
             "group" => {
                 self.groups.read_line(value)?;

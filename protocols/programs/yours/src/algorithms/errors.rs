@@ -36,8 +36,8 @@ impl WorkloadError {
     }
 }
 
-impl From<&sim::code::ProgramError> for WorkloadError {
-    fn from(error: &sim::code::ProgramError) -> Self {
+impl From<&sim::lab::code::ProgramError> for WorkloadError {
+    fn from(error: &sim::lab::code::ProgramError) -> Self {
         Self { line: error.line, text: error.text.clone(), can_come_from_data: false }
     }
 }

@@ -1,8 +1,8 @@
 //! The “be the node” exercise on causal broadcast: a stamped message arrives, and is delivered or held back.
 
-use sim::cases::{Call, Harm, NodeExercise, Question, Script, Situation};
 use sim::debug::{self, Key, Root, Tree};
 use sim::lab::Running;
+use sim::lab::cases::{Call, Harm, NodeExercise, Question, Script, Situation};
 use sim::prelude::drawing::*;
 use std::sync::OnceLock;
 

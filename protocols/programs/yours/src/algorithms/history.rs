@@ -3,7 +3,7 @@
 use serde_json::{Map, Value as Json, json};
 use workload::{RequestOutcome, Workload, WorkloadRequest};
 
-/// The key under which the trace records an administrative request. `run::history` leaves such operations out. No real key has a space.
+/// The key under which the trace records an administrative request. `run::format::history` leaves such operations out. No real key has a space.
 pub(crate) const ADMIN_KEY: &str = "admin request";
 
 const GET: &str = "get key=x | {who} reads list {1} | The client reads a whole list.";

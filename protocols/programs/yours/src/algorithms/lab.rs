@@ -2,18 +2,19 @@
 
 use super::definition::{ELECTION_SAFETY, Guarantee, OWN_INVARIANTS, SHARED_GUARANTEES};
 use super::{Algorithm, assumptions, own};
-use crate::invariants::Invariant::OneLeaderPerTerm;
-use crate::program::Program;
+use crate::LAB;
+use crate::actors::groups;
+use crate::checks::invariants::Invariant::OneLeaderPerTerm;
+use crate::languages::program::Program;
 use crate::settings::Settings;
-use crate::{LAB, groups};
-use sim::code::{ProgramError, TrivialProgram};
 use sim::command::{Command, CommandError, TimedCommand};
+use sim::environment::sites::Sites;
 use sim::figure::{Figure, Plot};
+use sim::lab::code::{ProgramError, TrivialProgram};
 use sim::lab::{Invariant, MeasureSpec, Pothole, RunSetup, Running};
 use sim::names::DisplayNames;
 use sim::prelude::*;
 use sim::protocol::ActorCounts;
-use sim::sites::Sites;
 use sim::{Lab, Parameter, ParameterValue};
 
 /// Implements methods by calling those of the `yours` lab.
@@ -153,13 +154,16 @@ impl Lab for Algorithm {
         self.header.scripts.iter().filter(|script| script.iter().all(fits)).cloned().collect()
     }
 
-    fn load_limits(&self, parameters: &Parameters) -> sim::search_support::LoadLimits {
+    fn load_limits(&self, parameters: &Parameters) -> sim::lab::search_support::LoadLimits {
         let count = |id| u16::try_from(self.base.get_integer(id)).unwrap_or_default();
         let has_client_per_node = count("clients") == count("nodes");
         let usual = u16::try_from(parameters.get_integer("clients")).ok().filter(|_| !has_client_per_node);
         let timely_guarantees =
             self.header.guarantees.iter().filter(|it| it.is_liveness).map(|it| it.id).collect();
-        sim::search_support::LoadLimits { max_clients: self.header.max_clients.or(usual), timely_guarantees }
+        sim::lab::search_support::LoadLimits {
+            max_clients: self.header.max_clients.or(usual),
+            timely_guarantees,
+        }
     }
 
     fn trivial_programs(&self, _: &Parameters) -> Vec<TrivialProgram> {

@@ -18,10 +18,10 @@ pub use errors::undefined_names;
 pub use exercises::node_exercises;
 
 use self::errors::WorkloadError;
-use crate::program::Program;
-use crate::python_node::WorkloadScript;
+use crate::languages::program::Program;
+use crate::languages::python::WorkloadScript;
 use serde_json::Value as Json;
-use sim::code::ProgramError;
+use sim::lab::code::ProgramError;
 use sim::lab::{Invariant, Pothole};
 use sim::names::Name;
 use sim::prelude::*;
@@ -224,10 +224,10 @@ impl Configured {
     /// What the definition calls a node, if it has a `kind:` line for it.
     pub fn kind_name(&self, node: ActorId) -> Option<&'static str> {
         let kind = self.algorithm.header.roster.kind_of(node);
-        (kind != sim::roster::ActorKind::NODE).then_some(kind.name)
+        (kind != sim::lab::roster::ActorKind::NODE).then_some(kind.name)
     }
 
-    pub fn group_plan(&self) -> &'static crate::groups::GroupPlan {
+    pub fn group_plan(&self) -> &'static crate::actors::groups::GroupPlan {
         &self.algorithm.header.groups
     }
 

@@ -3,12 +3,12 @@
 use super::definition::OWN_INVARIANTS;
 use super::errors::{WorkloadError, describe_response};
 use super::{Configured, assumptions};
-use crate::budgets::InvariantBudget;
-use crate::fact::Fact;
-use crate::invariants::Invariant;
-use crate::node::INTERPRETER_STEPS_PER_COST_UNIT;
-use crate::own_invariants::Failure;
-use crate::python_node::WorkloadScript;
+use crate::actors::budgets::InvariantBudget;
+use crate::actors::fact::Fact;
+use crate::actors::node::INTERPRETER_STEPS_PER_COST_UNIT;
+use crate::checks::invariants::Invariant;
+use crate::checks::own_invariants::Failure;
+use crate::languages::python::WorkloadScript;
 use crate::settings::Settings;
 use serde_json::{Map, Value as Json, json};
 use sim::command::Command;

@@ -5,9 +5,9 @@
 
 use super::definition::{self, Header};
 use super::{Algorithm, Files};
-use crate::python_node::WorkloadScript;
+use crate::languages::python::WorkloadScript;
 use check::names::{DataModelName, Guarantee};
-use sim::parameter::ParameterKind;
+use sim::lab::parameter::ParameterKind;
 use sim::prelude::*;
 use std::sync::{Mutex, PoisonError};
 

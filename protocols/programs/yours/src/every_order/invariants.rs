@@ -2,12 +2,12 @@
 
 use super::table::{Table, push_number};
 use super::{World, refusals};
-use crate::budgets::InvariantBudget;
-use crate::own_invariants::{Failure, OwnInvariants};
-use crate::python_node::{PythonChecker, PythonNode};
+use crate::actors::budgets::InvariantBudget;
+use crate::checks::own_invariants::{Failure, OwnInvariants};
+use crate::languages::python::{PythonChecker, PythonNode};
 use crate::settings::ParsedProgram;
 use python::Outside;
-use sim::every_order::{Refusal, Task};
+use sim::lab::every_order::{Refusal, Task};
 use sim::prelude::*;
 
 /// The nominal size of a copy of an interpreter.
@@ -130,7 +130,7 @@ impl Invariants {
         }
 
         Ok(steps.map(|steps| {
-            self.cost += COST_PER_CHECK + steps / crate::node::INTERPRETER_STEPS_PER_COST_UNIT;
+            self.cost += COST_PER_CHECK + steps / crate::actors::node::INTERPRETER_STEPS_PER_COST_UNIT;
             self.add_memory(checker)
         }))
     }

@@ -2,12 +2,12 @@
 
 use super::World;
 use super::table::{Table, push_json, push_number};
-use crate::monitor::Monitor;
-use crate::monitor::slow_clock::SlowMonitor;
-use crate::own_invariants::Failure;
+use crate::checks::monitor::Monitor;
+use crate::checks::monitor::slow_clock::SlowMonitor;
+use crate::checks::own_invariants::Failure;
 use crate::{Actor, Fact};
 use sim::command::{ActorSelector, Command};
-use sim::every_order::{Refusal, Request, RequestResult, Response, Task};
+use sim::lab::every_order::{Refusal, Request, RequestResult, Response, Task};
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
 use sim::trace::HistoryStep;

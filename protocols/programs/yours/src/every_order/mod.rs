@@ -25,8 +25,8 @@ pub(crate) use table::push_json;
 use crate::settings::{Settings, WorkloadKind};
 use bursts::Overtaking;
 use sim::Running as _;
-use sim::every_order::{Refusal, Started, Task};
-use sim::moves::Granularity;
+use sim::command::moves::Granularity;
+use sim::lab::every_order::{Refusal, Started, Task};
 
 type World = sim::world::World<crate::UserProgramProtocol>;
 

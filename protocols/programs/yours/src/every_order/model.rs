@@ -6,8 +6,8 @@ use super::invariants::Invariants;
 use super::judge::Judge;
 use super::table::{push_number, read_numbers};
 use super::{Interruption, Precision, World};
-use sim::every_order::{Allowance, Task};
-use sim::moves::Granularity;
+use sim::command::moves::Granularity;
+use sim::lab::every_order::{Allowance, Task};
 
 /// A state, as numbers: the judge's record, the invariants' memory, what each allowance has been used for, the length of the
 /// current burst, each actor's state, and then the waiting messages in the order of their ranks.

@@ -1,10 +1,10 @@
 //! What the search cannot model, and what a learner can do about it.
 
-use crate::errors::program_line_phrase;
+use crate::languages::errors::program_line_phrase;
 use crate::settings::Settings;
 use python::Outside;
-use sim::every_order::{Refusal, Scope};
 use sim::kit::capitalized;
+use sim::lab::every_order::{Refusal, Scope};
 use sim::prelude::*;
 
 /// Fails if the lab's settings rule out a sound answer, whatever the program does.

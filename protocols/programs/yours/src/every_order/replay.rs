@@ -3,8 +3,8 @@
 use super::actors::{Actors, Move};
 use super::model::State;
 use super::{Precision, World};
+use sim::command::moves::{ModeCommand, Obstacle};
 use sim::command::{ActorSelector, Command, TimedCommand};
-use sim::moves::{ModeCommand, Obstacle};
 use sim::trace::TraceRecorder;
 use sim::{RunPosition, Running as _};
 

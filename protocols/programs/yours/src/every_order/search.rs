@@ -6,11 +6,11 @@ use super::outlooks::Edges;
 use super::table::Table;
 use super::{Interruption, Precision, World, replay};
 use sim::command::Command;
-use sim::every_order::{
+use sim::command::moves::Granularity;
+use sim::lab::every_order::{
     Answer, Counts, Ending, Failure, Goal, Limit, Outcome, Outlook, Refusal, RequestResult, Response, Route,
     Search, Task,
 };
-use sim::moves::Granularity;
 use std::collections::BTreeSet;
 
 /// Keys are addressed with 32 bits.

@@ -1,7 +1,7 @@
 //! The text that stands for an external program in a run. The editor shows it in place of source code.
 
 use sim::ProgramSource;
-use sim::code::EXTERNAL_PROGRAM_HEADER;
+use sim::lab::code::EXTERNAL_PROGRAM_HEADER;
 use workload::Topology;
 
 const NAME_COMMENT_PREFIX: &str = "// Program: ";

@@ -1,7 +1,7 @@
 //! The steps of one process since it started, as a persistent list that keyframes and branches share.
 
 use super::process::{ProcessInput, ProcessOutput};
-use sim::digest::hash_of;
+use sim::trace::digest::hash_of;
 use std::fmt;
 use std::sync::{Arc, Weak};
 

@@ -1,7 +1,7 @@
 //! Labels an external program's message with the fields that matter.
 
-use crate::message::ENVELOPE_FIELDS;
-use crate::value_conversion::summarize_json_for_display;
+use crate::actors::message::ENVELOPE_FIELDS;
+use crate::languages::value_conversion::summarize_json_for_display;
 use serde_json::{Map, Value as Json};
 
 /// A longer string is taken to be encoded data, which tells a reader nothing.

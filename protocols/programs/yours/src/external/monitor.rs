@@ -1,7 +1,7 @@
 //! Turns an external program's reports into violations of named guarantees.
 
 use super::raft::RaftChecker;
-use crate::requirements::Requirement;
+use crate::checks::requirements::Requirement;
 use crate::settings::Settings;
 use crate::{Actor, Fact};
 use sim::prelude::*;
@@ -89,7 +89,7 @@ impl ReportMonitor {
         self.has_violation && matches!(fact, Fact::Fails { .. } | Fact::Refused { .. } | Fact::GaveUp { .. })
     }
 
-    /// `run::guarantees::reported_name` reads the name back from this sentence.
+    /// `run::verdict::guarantees::reported_name` reads the name back from this sentence.
     fn violate(&mut self, node: ActorId, name: &str, text: &str, report: &mut MonitorReport) {
         self.has_violation = true;
         let separator = if text.is_empty() { "" } else { ": " };

@@ -6,8 +6,8 @@ use super::connections::{Arrival, Connections};
 use super::history::ProcessHistory;
 use super::process::ProcessInput;
 use super::report::{Report, Reported};
-use crate::budgets::RunBudgets;
-use crate::message::Message;
+use crate::actors::budgets::RunBudgets;
+use crate::actors::message::Message;
 use crate::settings::WorkloadKind;
 use crate::{Context, Event, Fact, Timer, WriteRecord};
 use serde_json::{Map, Value as Json, json};
@@ -365,7 +365,7 @@ impl ExternalNode {
             && word.starts_with(|c: char| c.is_ascii_alphabetic())
             && word.chars().all(|c| c.is_ascii_alphanumeric() || c == '_' || c == '-');
         let kind = (is_plain && self.message_kinds.len() < MAX_MESSAGE_KINDS)
-            .then(|| crate::program::intern_static(word))?;
+            .then(|| crate::languages::program::intern_static(word))?;
         self.message_kinds.push(kind);
         Some(kind)
     }

@@ -1,8 +1,8 @@
 //! Checks those properties of the Raft paper's figure 3 that span several nodes, from the states that the nodes report.
 
 use super::state::{ReportedState, common_prefix, find_count, find_field, is_same};
-use crate::lang::Value;
-use crate::value_conversion::describe_value;
+use crate::languages::rhai::Value;
+use crate::languages::value_conversion::describe_value;
 use sim::prelude::{ActorId, Arc, RoleCategory, SortedMap};
 use std::collections::BTreeMap;
 use std::panic::{RefUnwindSafe, UnwindSafe};
@@ -147,7 +147,7 @@ impl RaftChecker {
             false => 0,
         };
 
-        self.seen.role |= state.role().is_some_and(|role| role != crate::fact::DEFAULT_NODE_ROLE);
+        self.seen.role |= state.role().is_some_and(|role| role != crate::actors::fact::DEFAULT_NODE_ROLE);
         self.seen.term |= find_count(fields, "term|current_term").is_some();
         // Go writes an empty slice as null.
         self.seen.log |= fields.keys().iter().any(|key| key.eq_ignore_ascii_case("log"));

@@ -1,7 +1,7 @@
 //! The lines on standard error with which a program reports its state and its own checks.
 
 use super::state::ReportedState;
-use crate::whiteboard::Drawing;
+use crate::display::whiteboard::Drawing;
 use std::sync::Arc;
 
 /// The length at which a report line is cut when it is shown in the log.

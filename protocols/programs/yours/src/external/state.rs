@@ -1,10 +1,10 @@
 //! The state that a program reports. Each `state` line is a patch, and copies of the state share what it leaves unchanged.
 
-use crate::lang::{Map, Value};
-use crate::value_conversion::to_json;
+use crate::languages::rhai::{Map, Value};
+use crate::languages::value_conversion::to_json;
 use serde_json::Value as Json;
 use sim::kit::pluralize;
-use sim::timeline_data::Role;
+use sim::trace::timeline_data::Role;
 use std::sync::Arc;
 
 const MAX_LINE_BYTES: usize = 64 << 10;
@@ -65,7 +65,10 @@ impl ReportedState {
 
     pub fn role(&self) -> Option<Role> {
         let name = shorten::to_fit(find_field(&self.0, "role|state")?.as_str()?, 16).to_ascii_lowercase();
-        Some(crate::fact::role_from_name(&name, find_count(&self.0, "term|current_term").unwrap_or(0)))
+        Some(crate::actors::fact::role_from_name(
+            &name,
+            find_count(&self.0, "term|current_term").unwrap_or(0),
+        ))
     }
 }
 

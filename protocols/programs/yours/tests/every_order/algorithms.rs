@@ -1,7 +1,7 @@
 //! The textbook algorithms' default scopes, and which potholes they expose. The manual has the same table.
 
 use super::{algorithm_run, failure, finish, scope, started};
-use run::every_order::{Check, Ending, Goal, default_scope};
+use run::search::every_order::{Check, Ending, Goal, default_scope};
 use sim::Lab;
 
 /// How a check exposes a pothole.

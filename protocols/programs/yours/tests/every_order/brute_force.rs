@@ -1,12 +1,12 @@
 //! Makes moves in the real kernel, and judges them with the real monitor and checkers. It never merges states.
 
-use run::every_order::{Allowance, Scope};
-use run::live_checker::LiveChecker;
+use run::search::every_order::{Allowance, Scope};
+use run::verdict::live_checker::LiveChecker;
 use run::{LiveVerdict, Playback};
 use sim::command::ActorSelector;
-use sim::every_order::Request;
-use sim::moves::{Granularity, ModeCommand, Obstacle, WaitingMessage};
-use sim::timeline_data::{OperationOutcome, OperationRecord};
+use sim::command::moves::{Granularity, ModeCommand, Obstacle, WaitingMessage};
+use sim::lab::every_order::Request;
+use sim::trace::timeline_data::{OperationOutcome, OperationRecord};
 use sim::view::ActorStatus;
 use sim::{ActorId, Command, EventId, Lab, RunPosition, Running, TimedCommand, Trace, TraceRecorder};
 use std::collections::BTreeMap;

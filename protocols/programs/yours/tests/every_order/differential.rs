@@ -4,10 +4,10 @@ use super::brute_force::{End, Findings, Observation, Position};
 use super::generator::{Case, pick};
 use super::{finish, shortest_failure};
 use run::Playback;
-use run::every_order::{Check, Ending, Goal, Outcome, Outlook, Response};
+use run::search::every_order::{Check, Ending, Goal, Outcome, Outlook, Response};
 use sim::Command;
-use sim::moves::{Granularity, ModeCommand};
-use sim::timeline_data::OperationOutcome;
+use sim::command::moves::{Granularity, ModeCommand};
+use sim::trace::timeline_data::OperationOutcome;
 use std::collections::{BTreeMap, BTreeSet};
 use testkit::pick_by_test_depth;
 

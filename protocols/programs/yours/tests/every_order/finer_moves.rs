@@ -1,8 +1,8 @@
 //! Orders that the ordinary board cannot show. Each is found where a timed run can have it, and only there.
 
 use super::{algorithm_run, failure, finish, moves_of, program_run, scope, started};
-use run::every_order::{Answer, Check, Goal, Limit, Options, Outlook};
 use run::moves::Granularity;
+use run::search::every_order::{Answer, Check, Goal, Limit, Options, Outlook};
 use run::{Playback, Run};
 use sim::command::parse_command;
 use sim::{ProgramSource, RunPosition, Time, TimedCommand};

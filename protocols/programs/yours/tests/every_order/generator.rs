@@ -1,10 +1,10 @@
 //! Generates small programs and scopes. Every run ends, because a handler starts only handlers of a later stage.
 
 use super::{program_run, scope, started};
-use run::every_order::Scope;
+use run::search::every_order::Scope;
 use run::{Playback, Run};
-use sim::moves::{Granularity, ModeCommand};
-use sim::random::{KeyedRng, RandomPurpose};
+use sim::command::moves::{Granularity, ModeCommand};
+use sim::environment::random::{KeyedRng, RandomPurpose};
 use std::fmt;
 
 /// Values are below 3, so that many orders reach the same state.

@@ -1,8 +1,8 @@
 //! Bugs that hide in state which a node's attributes do not show. A search that merged such states would give a false proof.
 
 use super::{check_alone, failure, finish, moves_of, program_run, scope, shortest_failure, started};
-use run::every_order::Goal;
 use run::moves::Granularity;
+use run::search::every_order::Goal;
 
 /// The timers `a` and `b` fire in either order, and then `check` looks at what they have left behind.
 const TWO_ORDERS: &str =

@@ -2,7 +2,7 @@
 
 use super::{failure, finish, program_run, scope, started};
 use run::Playback;
-use run::every_order::{Answer, Check, Ending, Goal, Limit, Options, Response};
+use run::search::every_order::{Answer, Check, Ending, Goal, Limit, Options, Response};
 
 /// It has infinitely many states, and twice as many at each depth.
 const ENDLESS: &str = "class Node:
@@ -47,7 +47,7 @@ fn the_memory_limit_leaves_the_search_unfinished() {
 
 #[test]
 fn stopping_leaves_the_search_unfinished() {
-    let mut check = endless_check(run::every_order::MAX_BYTES);
+    let mut check = endless_check(run::search::every_order::MAX_BYTES);
     while check.counts().states < 100 {
         assert!(!check.advance(10));
     }

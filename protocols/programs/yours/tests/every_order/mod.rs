@@ -13,9 +13,9 @@ mod timed_runs;
 mod two_phase_commit;
 mod workloads;
 
-use run::every_order::{Answer, Check, Failure, Goal, Limit, Options, Scope};
+use run::search::every_order::{Answer, Check, Failure, Goal, Limit, Options, Scope};
 use run::{Playback, Run};
-use sim::code::ProgramSource;
+use sim::lab::code::ProgramSource;
 use sim::{Lab, Time};
 
 /// A run of `code` without background load.

@@ -2,7 +2,7 @@
 
 use super::{algorithm_run, check_alone, failure, program_run, scope, shortest_failure, started};
 use run::Playback;
-use run::every_order::{Answer, Check, Options, Refusal, Scope, default_scope};
+use run::search::every_order::{Answer, Check, Options, Refusal, Scope, default_scope};
 use sim::command::parse_command;
 
 /// The line of [`on_timer`]'s body.

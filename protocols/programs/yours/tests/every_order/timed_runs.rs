@@ -2,11 +2,11 @@
 //!
 //! The programs are generated, and the timed runs know nothing of moves.
 
-use run::every_order::{Answer, Check, Options};
+use run::search::every_order::{Answer, Check, Options};
 use run::{Playback, Run};
-use sim::code::ProgramSource;
 use sim::command::parse_command;
-use sim::random::{KeyedRng, RandomPurpose};
+use sim::environment::random::{KeyedRng, RandomPurpose};
+use sim::lab::code::ProgramSource;
 use sim::{RunPosition, Span, Time, TimedCommand, Trace, TraceRecorder};
 use testkit::pick_by_test_depth;
 

@@ -2,8 +2,8 @@
 
 use super::{failure, finish, moves_of, program_run, scope, started};
 use run::Run;
-use run::every_order::{Answer, Check, Goal};
-use sim::code::ProgramSource;
+use run::search::every_order::{Answer, Check, Goal};
+use sim::lab::code::ProgramSource;
 
 /// A counter or a set that applies every copy of a request.
 const NAIVE: &str = "class Node:

@@ -3,8 +3,8 @@
 
 use super::syntax::{Match, Statement, Token};
 use crate::sorting::SharedSort;
-use sim::code::{Language, ProgramSource, TokenKind};
-use sim::ordered::SortedSet;
+use sim::collections::ordered::SortedSet;
+use sim::lab::code::{Language, ProgramSource, TokenKind};
 use std::ops::Range;
 
 const COMPARISONS: [&str; 6] = ["<", "<=", "==", "!=", ">=", ">"];

@@ -16,11 +16,11 @@ mod syntax;
 use super::FileLine;
 use super::harm::Harm;
 use super::reruns::{Meter, Task};
-use crate::failure_search::expand_random_faults_to_commands;
 use crate::on_demand::complete;
 use crate::run::Run;
+use crate::search::failure_search::expand_random_faults_to_commands;
 use serde::Serialize;
-use sim::code::{Language, files};
+use sim::lab::code::{Language, files};
 use std::sync::Arc;
 use syntax::{Statement, statements};
 

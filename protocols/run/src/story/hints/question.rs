@@ -4,10 +4,10 @@ use super::super::harm::Harm;
 use super::super::program::contains;
 use super::super::reruns::Meter;
 use crate::debug::{self, Input, Origin, Source};
-use crate::history::find_operation;
+use crate::format::history::find_operation;
 use crate::playback::{Playback, PlaybackProgress};
 use crate::run::Run;
-use sim::timeline_data::OperationRecord;
+use sim::trace::timeline_data::OperationRecord;
 use sim::{ActorId, RunPosition};
 use std::sync::Arc;
 

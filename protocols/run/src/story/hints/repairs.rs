@@ -6,7 +6,7 @@ use super::suite::{Case, Suite};
 use super::syntax::Statement;
 use crate::sorting::SharedSort;
 use sim::ProgramSource;
-use sim::code::Language;
+use sim::lab::code::Language;
 use std::cmp::Reverse;
 
 const MAX_LINES: usize = 3;

@@ -2,18 +2,18 @@
 
 use super::super::replay::{MAX_EXPLAINED_EVENTS, Replay};
 use super::super::reruns::Meter;
-use crate::failure_search::{
-    FailureSearch, SearchBudget, SearchGoal, Variation, expand_random_faults_to_commands,
-};
 use crate::report::{DEFAULT_CHECKER_STEP_BUDGET, RunExecution};
 use crate::run::{Run, SEED_UPPER_BOUND};
+use crate::search::failure_search::{
+    FailureSearch, SearchBudget, SearchGoal, Variation, expand_random_faults_to_commands,
+};
 use crate::sorting::SharedSort;
 use sim::ProgramSource;
-use sim::chaos::ChaosLevel;
+use sim::collections::ordered::SortedSet;
+use sim::command::chaos::ChaosLevel;
 use sim::ids::EventId;
-use sim::ordered::SortedSet;
 use sim::time::{Span, Time};
-use sim::timeline_data::OperationOutcome;
+use sim::trace::timeline_data::OperationOutcome;
 
 const MAX_FAILING_RUNS: usize = 7;
 /// The learner's run is tried with this many seeds, including its own.

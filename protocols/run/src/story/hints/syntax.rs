@@ -1,6 +1,6 @@
 //! Splits a program into statements and tokens, and finds patterns in them. It has no grammar, so it may misread unusual code.
 
-use sim::code::{Language, TokenKind};
+use sim::lab::code::{Language, TokenKind};
 use std::ops::Range;
 
 const LONG_OPERATORS: [&str; 12] = ["<=", ">=", "==", "!=", "+=", "-=", "|=", "&=", "&&", "||", "//", "->"];

@@ -7,10 +7,10 @@ use super::super::steps::Narrator;
 use super::changes::{Change, compare, contents, field, parse_json};
 use crate::debug::{Recording, Root, Tree, read};
 use crate::run::Run;
+use sim::collections::ordered::{SortedMap, SortedSet};
 use sim::ids::{ActorId, EventId, MessageId};
 use sim::lab::Running;
-use sim::ordered::{SortedMap, SortedSet};
-use sim::timeline_data::MessageArrow;
+use sim::trace::timeline_data::MessageArrow;
 use sim::trace::{EventKind, EventRecord, Trace};
 use std::collections::VecDeque;
 

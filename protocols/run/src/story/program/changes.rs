@@ -70,7 +70,9 @@ pub(super) fn compare(path: &mut Path, was: Option<&Tree>, now: Option<&Tree>, a
         ) if path.is_empty() || path.len() < MAX_PATH_LENGTH && (!new.is_empty() || old.len() == 1) => {
             // Most entries keep their positions, so only the others need a search.
             let same = old.iter().zip(new.iter()).take_while(|(old, new)| old.0 == new.0).count();
-            let mut moved = sim::ordered::SortedMap::from_iter(old[same..].iter().map(|(key, it)| (key, it)));
+            let mut moved = sim::collections::ordered::SortedMap::from_iter(
+                old[same..].iter().map(|(key, it)| (key, it)),
+            );
             let mut pairs = Vec::from_iter(new.iter().enumerate().map(|(at, (key, now))| {
                 (key, if at < same { Some(&old[at].1) } else { moved.remove(&key) }, Some(now))
             }));
@@ -85,7 +87,8 @@ pub(super) fn compare(path: &mut Path, was: Option<&Tree>, now: Option<&Tree>, a
         (Some(Tree::Set(old)), Some(Tree::Set(new))) => {
             let (index, [old, new]) = trim_common_ends(old, new);
             let only = |own: &[Tree], other: &[Tree]| {
-                let other = sim::ordered::SortedSet::from_iter(other.iter().map(Tree::to_string));
+                let other =
+                    sim::collections::ordered::SortedSet::from_iter(other.iter().map(Tree::to_string));
                 Some(Tree::List(own.iter().filter(|it| !other.contains(&it.to_string())).cloned().collect()))
             };
             add(only(old, new), only(new, old), Some(index));

@@ -9,10 +9,10 @@ use super::inquiry::{Inquiry, Lead, Note};
 use super::printer::{MAX_PARTS, Printer};
 use crate::debug::{self, Tree};
 use crate::sorting::SharedSort;
+use sim::collections::ordered::SortedSet;
 use sim::kit::join_as_prose_list;
-use sim::ordered::SortedSet;
 use sim::rules::RuleFiring;
-use sim::timeline_data::OperationRecord;
+use sim::trace::timeline_data::OperationRecord;
 
 const MAX_CHANGES_PER_CALL: usize = 2;
 const MAX_LINES_PER_CALL: usize = 5;

@@ -10,9 +10,9 @@ use super::trail::Distance;
 use super::value::written_values;
 use crate::debug::{Path, Tree};
 use sim::ids::{ActorId, EventId, MessageId};
-use sim::subject::Subject;
 use sim::time::Span;
-use sim::timeline_data::OperationRecord;
+use sim::trace::subject::Subject;
+use sim::trace::timeline_data::OperationRecord;
 
 /// A story includes at most this many calls.
 pub(super) const MAX_CALLS: usize = 6;

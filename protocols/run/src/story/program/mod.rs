@@ -33,7 +33,7 @@ use crate::debug::Tree;
 use calls::{Calls, Message};
 use inquiry::Inquiry;
 use sim::ids::MessageId;
-use sim::timeline_data::{OperationRecord, Value};
+use sim::trace::timeline_data::{OperationRecord, Value};
 use source::Source;
 use trail::Trail;
 

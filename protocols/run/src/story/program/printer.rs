@@ -4,7 +4,7 @@ use super::changes::{Change, contains, contents, field, is_scalar, items, name_o
 use crate::debug::{Key, Tree, changed_paths};
 use crate::sorting::SharedSort;
 use crate::story::scene::MAX_LABEL_CHARS;
-use sim::code::Language;
+use sim::lab::code::Language;
 
 /// A text that is longer than this is cut short, with an ellipsis.
 const MAX_TEXT_CHARS: usize = 60;

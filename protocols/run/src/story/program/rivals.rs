@@ -7,7 +7,7 @@ use super::calls::{Call, Input};
 use super::changes::field;
 use super::inquiry::{Inquiry, Lead, MAX_CALLS};
 use sim::ids::ActorId;
-use sim::subject::Subject;
+use sim::trace::subject::Subject;
 use std::cmp::Reverse;
 
 impl Inquiry<'_> {

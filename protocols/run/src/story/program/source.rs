@@ -2,7 +2,7 @@
 
 use crate::run::Run;
 use crate::sorting::SharedSort;
-use sim::code::Language;
+use sim::lab::code::Language;
 
 const MAX_LINE_CHARS: usize = 150;
 

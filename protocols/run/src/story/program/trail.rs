@@ -12,8 +12,8 @@ use crate::debug::{
     origin, values_after,
 };
 use crate::sorting::SharedSort;
+use sim::collections::ordered::SortedMap;
 use sim::ids::{ActorId, EventId, MessageId};
-use sim::ordered::SortedMap;
 use std::cmp::Reverse;
 
 /// The search ends after this many questions, or once it has cost as much as this many events.

@@ -10,11 +10,11 @@ use super::drops::Stranded;
 use super::inquiry::{Inquiry, Lead, MAX_CALLS};
 use super::printer::show_path;
 use crate::debug::{Key, Path, Tree};
-use crate::outage::is_read;
 use crate::sorting::SharedSort;
+use crate::verdict::outage::is_read;
+use sim::collections::ordered::SortedSet;
 use sim::ids::ActorId;
-use sim::ordered::SortedSet;
-use sim::timeline_data::{OperationRecord, Value};
+use sim::trace::timeline_data::{OperationRecord, Value};
 
 /// How many of a counter's additions are tested for being the one that a read has missed.
 const MAX_ADDITIONS_FOLLOWED: usize = 50;

@@ -216,12 +216,13 @@ impl<'a> ProtocolItemGenerator<'a> {
             quote!(::sim::protocol::ActorCounts { nodes: #nodes, spares: #spares, clients: #clients });
         self.add_method("population", quote!((#settings) -> ::sim::protocol::ActorCounts), population);
 
-        let mut network =
-            quote!(::sim::network::Network::with_uniform_latency(::sim::kit::LabSettings::latency(settings)));
+        let mut network = quote!(::sim::environment::network::Network::with_uniform_latency(
+            ::sim::kit::LabSettings::latency(settings)
+        ));
         if let Some(mesh) = self.options.get("mesh") {
-            network = quote!(::sim::network::Network { mesh: #mesh, ..#network });
+            network = quote!(::sim::environment::network::Network { mesh: #mesh, ..#network });
         }
-        self.add_method("network", quote!((#settings) -> ::sim::network::Network), network);
+        self.add_method("network", quote!((#settings) -> ::sim::environment::network::Network), network);
         let latency = quote!(::sim::kit::LabSettings::sync_latency(settings));
         self.add_method("sync_latency", quote!((#settings) -> (::sim::Span, ::sim::Span)), latency);
 
@@ -232,11 +233,19 @@ impl<'a> ProtocolItemGenerator<'a> {
         );
         self.add_forwarding_method(
             "relations",
-            quote!((#parameters, guarantee: &str) -> Vec<::sim::relation::Relation>),
+            quote!((#parameters, guarantee: &str) -> Vec<::sim::lab::relation::Relation>),
             quote!(&Self::settings(parameters), guarantee),
         );
-        self.add_forwarding_method("sites", quote!((#settings) -> ::sim::sites::Sites), quote!(settings));
-        self.add_forwarding_method("cast", quote!((#settings) -> ::sim::roster::Roster), quote!(settings));
+        self.add_forwarding_method(
+            "sites",
+            quote!((#settings) -> ::sim::environment::sites::Sites),
+            quote!(settings),
+        );
+        self.add_forwarding_method(
+            "cast",
+            quote!((#settings) -> ::sim::lab::roster::Roster),
+            quote!(settings),
+        );
         self.add_forwarding_method(
             "arrangement",
             quote!((#settings) -> ::sim::lab::ClusterLayout),
@@ -295,7 +304,7 @@ impl<'a> ProtocolItemGenerator<'a> {
         }
         self.add_forwarding_method(
             "by_hand",
-            quote!((operation: &::sim::timeline_data::OperationRecord) -> Option<String>),
+            quote!((operation: &::sim::trace::timeline_data::OperationRecord) -> Option<String>),
             quote!(operation),
         );
     }

@@ -1,7 +1,7 @@
 //! Reads the drawings of thumbnails. `reference/thumbnails.txt` describes their format.
 
 use eframe::egui::{Color32, Pos2, Rect, Vec2, pos2, vec2};
-use sim::roster::ActorIcon;
+use sim::lab::roster::ActorIcon;
 
 use crate::icons::Icon;
 use crate::theme::Palette;

@@ -6,7 +6,7 @@ use super::super::{Fact, MessageBoard, Settings, view};
 use super::TimedPost;
 use crate::sync::signed_difference_nanos;
 use sim::prelude::drawing::*;
-use sim::timeline_data::MessageOutcome;
+use sim::trace::timeline_data::MessageOutcome;
 use sim::whiteboard::ItemStyle::{Faint, InTransition, Plain, SeriesColour, Violation};
 
 /// Smaller errors come from processing times, and are not worth showing.

@@ -4,7 +4,7 @@ use super::super::{AcceptedValue, Ballot, Fact, Message, PaxosNode, ProposerRole
 use super::harms::{ACCEPTS_LOWER, KEEPS_LOW_PROMISE, PROMISES_LOWER, REJECTS_EQUAL, REJECTS_HIGHER};
 use super::scripts::unreliable_ballots;
 use super::{SLOT, actor_heading, ballot_cell, node_after, node_before, value_cell, vote_cells, vote_of};
-use sim::cases::{Call, Harm, Question, Situation};
+use sim::lab::cases::{Call, Harm, Question, Situation};
 use sim::prelude::drawing::*;
 use std::cmp::Ordering::{self, Equal, Greater, Less};
 

@@ -1,7 +1,7 @@
 //! For each wrong choice, a run in which that mistake does harm.
 
 use sim::Time;
-use sim::cases::Harm;
+use sim::lab::cases::Harm;
 
 const THREE_NODES: &str = "nodes=3 clients=2 load=off latency_min=10ms latency_max=10ms sync_min=2ms sync_max=2ms \
                            patience=20ms heartbeat=60s timeout=60s give_up=600s";

@@ -6,7 +6,7 @@ mod proposer;
 mod scripts;
 
 use super::{AcceptedValue, Actor, Ballot, PaxosNode, Slot, SlotValue};
-use sim::cases::{Call, NodeExercise};
+use sim::lab::cases::{Call, NodeExercise};
 use sim::prelude::drawing::*;
 
 pub static NODE_EXERCISES: &[NodeExercise] = &[

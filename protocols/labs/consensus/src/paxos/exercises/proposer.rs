@@ -4,7 +4,7 @@ use super::super::{AcceptedValue, Actor, Ballot, Fact, Message, ProposerRole, Sl
 use super::harms::{ADOPTS_COMMONEST, ADOPTS_OLDER, PROPOSES_OWN, WAITS_FOR_REPORT};
 use super::scripts::split_votes;
 use super::{NODES, SLOT, actor_heading, node_before, vote_cells, vote_of};
-use sim::cases::{Call, Harm, Question, Situation};
+use sim::lab::cases::{Call, Harm, Question, Situation};
 use sim::prelude::drawing::*;
 
 /// The choices are the proposer's own value, and then each reported value, or to wait if there is none.

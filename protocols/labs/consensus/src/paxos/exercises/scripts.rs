@@ -2,7 +2,7 @@
 //! knows that a value is chosen.
 
 use super::NODES;
-use sim::cases::Script;
+use sim::lab::cases::Script;
 use sim::prelude::*;
 
 /// With these delays, a request at time t has its Prepares in flight at t + 17 ms, and its Accepts at t + 39 ms.

@@ -5,7 +5,7 @@ use super::pictures::{self, card, changing_variable, heading, variable};
 use super::runs::{self, Candidate, Delivery, MAX_ENTRIES};
 use crate::raft::message::{AppendEntries, AppendEntriesRejected};
 use crate::raft::{Entry, EntryId, Fact, LAB, LogIndex, Message, RaftNode};
-use sim::cases::{Call, Harm, NodeExercise, Question, Situation};
+use sim::lab::cases::{Call, Harm, NodeExercise, Question, Situation};
 use sim::prelude::drawing::*;
 
 const REJECT: usize = 0;

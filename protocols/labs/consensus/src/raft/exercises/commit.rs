@@ -6,7 +6,7 @@ use super::runs::{self, Delivery};
 use crate::raft::message::AppendEntriesOk;
 use crate::raft::node::Role;
 use crate::raft::{EntryId, LAB, LogIndex, RaftNode};
-use sim::cases::{Call, Harm, NodeExercise, Question, Situation};
+use sim::lab::cases::{Call, Harm, NodeExercise, Question, Situation};
 use sim::prelude::drawing::*;
 
 const COMMIT: usize = 0;

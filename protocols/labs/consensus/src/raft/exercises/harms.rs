@@ -1,7 +1,7 @@
 //! For each mistake in the exercises, a run in which it does harm.
 
 use sim::Time;
-use sim::cases::Harm;
+use sim::lab::cases::Harm;
 
 const ELECTION_SAFETY: &str = "at most one leader a term";
 const LEADER_COMPLETENESS: &str = "a leader has everything committed before it";

@@ -7,7 +7,7 @@ mod pictures;
 mod runs;
 mod vote;
 
-use sim::cases::NodeExercise;
+use sim::lab::cases::NodeExercise;
 
 /// The exercises on voting, AppendEntries and committing.
 pub static NODE_EXERCISES: &[NodeExercise] = &[vote::EXERCISE, append::EXERCISE, commit::EXERCISE];

@@ -1,7 +1,7 @@
 //! The runs that supply the cases, and a typed view of a handler's call in them.
 
 use crate::raft::{Actor, Message, RaftNode};
-use sim::cases::{Call, Script};
+use sim::lab::cases::{Call, Script};
 use sim::prelude::*;
 
 /// A longer log would not fit on a phone.

@@ -5,7 +5,7 @@ use super::pictures::{self, card, changing_variable, heading, variable};
 use super::runs::{self, Candidate, Delivery, MAX_ENTRIES, diverged_logs};
 use crate::raft::message::{RequestVote, RequestVoteReply};
 use crate::raft::{EntryId, Fact, LAB, Message, RaftNode};
-use sim::cases::{Call, Harm, NodeExercise, Question, Situation};
+use sim::lab::cases::{Call, Harm, NodeExercise, Question, Situation};
 use sim::prelude::drawing::*;
 
 const GRANT: usize = 0;

@@ -4,7 +4,7 @@ use super::ALIVE_STYLE;
 use crate::swim::{Actor, Fact, FailureDetector, MemberStatus, Settings, Swim};
 use ItemStyle::{Down, Faint, InTransition, Plain, Violation};
 use sim::prelude::drawing::*;
-use sim::timeline_data::{MessageArrow, MessageOutcome, TimelineActorState};
+use sim::trace::timeline_data::{MessageArrow, MessageOutcome, TimelineActorState};
 
 /// A gap between heartbeats that is longer than this many periods gets a timeout bar.
 const MIN_SILENCE_IN_PERIODS: u64 = 2;

@@ -5,8 +5,8 @@ use crate::chain::{Fact, Topology};
 use ItemStyle::{Down, InTransition, Pending, Plain, Violation};
 use sim::ids::{EventId, MessageId};
 use sim::prelude::drawing::*;
-use sim::timeline_data::{MessageArrow, MessageOutcome};
 use sim::trace::EventKind;
+use sim::trace::timeline_data::{MessageArrow, MessageOutcome};
 
 /// How long a message stays in the picture, outside a scene.
 const VISIBLE_DURATION: Span = Span::secs(10);

@@ -1,7 +1,7 @@
 //! For each wrong choice, a run in which that mistake does harm.
 
 use sim::Time;
-use sim::cases::Harm;
+use sim::lab::cases::Harm;
 
 const SETTINGS: &str = "coordinators=1 shards=2 accounts=2 clients=1 load=off latency_min=10ms latency_max=10ms \
                         sync_min=2ms sync_max=2ms ask=100ms cooperative=off";

@@ -9,7 +9,7 @@ use harms::{
     ABORTS_IN_DOUBT, COMMITS_IN_DOUBT, FORGETS_COMMIT, GUESSES_ABORT, GUESSES_COMMIT, IGNORES_OWN_COMMIT,
     STAYS_SILENT,
 };
-use sim::cases::{Call, NodeExercise, Question, Situation};
+use sim::lab::cases::{Call, NodeExercise, Question, Situation};
 use sim::prelude::drawing::*;
 use sim::protocol::Timer as _;
 use sim::trace::EventKind;

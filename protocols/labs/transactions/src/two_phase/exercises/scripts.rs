@@ -1,6 +1,6 @@
 //! Random runs in which a few transfers finish, and a fault then interrupts one more.
 
-use sim::cases::Script;
+use sim::lab::cases::Script;
 use sim::prelude::*;
 
 /// n1 coordinates n2 and n3. A transfer that starts at time t has its PREPAREs in flight at t + 35 ms, its votes at t + 47 ms

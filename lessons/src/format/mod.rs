@@ -1,0 +1,13 @@
+//! The lesson file format, and the syntax that lessons and assignments share.
+
+pub(crate) mod command;
+pub mod draft;
+pub(crate) mod extras;
+pub mod file;
+pub(crate) mod header;
+pub mod link_encoding;
+pub(crate) mod markdown;
+pub mod notes;
+pub mod prose;
+pub(crate) mod suggestions;
+pub mod text_decoding;

@@ -1,0 +1,12 @@
+//! What the app shows of the lab: names, sentences, pictures and measures. None of it is part of the protocol.
+
+pub(crate) mod admin_outcomes;
+pub(crate) mod figures;
+pub(crate) mod measure;
+pub(crate) mod names;
+pub(crate) mod narrate;
+pub(crate) mod notes;
+pub(crate) mod phrases;
+pub(crate) mod plain_pictures;
+pub(crate) mod view;
+pub(crate) mod whiteboard;

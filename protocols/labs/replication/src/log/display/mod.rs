@@ -1,0 +1,8 @@
+//! What the app shows of the lab: names, sentences, pictures and measures. None of it is part of the protocol.
+
+pub(crate) mod figures;
+pub(crate) mod measure;
+pub(crate) mod names;
+pub(crate) mod narrate;
+pub(crate) mod view;
+pub(crate) mod whiteboard;
