@@ -10,9 +10,11 @@
 use std::{env, error::Error, fs, path::PathBuf};
 
 use eframe::egui::{self, Theme, Ui, Vec2, vec2};
-use potholes::icons::{self, Icon};
+use potholes::icon::Icon;
+use potholes::icons;
 use potholes::raster::{ScreenshotOptions, encode_png, take_screenshot};
-use potholes::theme::{self, FontWeight, NodeRole, TextSize, Verdict, spacing};
+use potholes::theme::{self, FontWeight, NodeRole, TextSize, spacing};
+use potholes::verdict::Verdict;
 use potholes::widgets as w;
 
 fn main() -> Result<(), Box<dyn Error>> {

@@ -63,6 +63,7 @@ use crate::shell::cluster_views::WidgetsBelowCanvas;
 #[cfg(not(target_arch = "wasm32"))]
 use crate::state::learning::user_lessons::UserLessonContent;
 use crate::state::storage::saved_state;
+use crate::state::storage::saved_state::ThemeChoice;
 use crate::state::{AppShellRequest, State};
 use crate::theme::{self, spacing};
 use crate::timeline::Timeline;
@@ -355,7 +356,11 @@ impl App {
 
     fn apply_preferences(&mut self, context: &Context) {
         let preferences = &self.state.saved.preferences;
-        theme::set_theme_preference(context, preferences.theme.into());
+        context.set_theme(match preferences.theme {
+            ThemeChoice::System => egui::ThemePreference::System,
+            ThemeChoice::Dark => egui::ThemePreference::Dark,
+            ThemeChoice::Light => egui::ThemePreference::Light,
+        });
         theme::set_reduced_motion(
             context,
             preferences.is_motion_reduced(theme::system_prefers_reduced_motion()),

@@ -1,6 +1,4 @@
-//! Small text formatting helpers: capitalisation, plurals, rounding, truncation and the names of keys.
-
-use eframe::egui::Context;
+//! Small text formatting helpers: capitalisation, plurals, rounding and truncation.
 
 use crate::number_format::format_number;
 
@@ -81,44 +79,9 @@ pub(crate) fn bind_units(text: &str) -> String {
     bound
 }
 
-/// Names the key combinations in prose as the user's keyboard does: on a Mac, “Ctrl+K” becomes “Cmd+K” and “Alt” becomes “Option”.
-pub(crate) fn localize_shortcuts(context: &Context, prose: &str) -> String {
-    if !context.os().is_mac() {
-        return prose.to_owned();
-    }
-    let (mut localized, mut rest) = (String::new(), prose);
-    for word in prose.split_inclusive(|it: char| !it.is_alphanumeric()) {
-        rest = &rest[word.len()..];
-        let key = rest.split(|it: char| !it.is_alphanumeric()).next().unwrap_or_default();
-        localized += match word {
-            "Ctrl+" => "Cmd+",
-            "Alt+" => "Option+",
-            // Ctrl-C interrupts a program in a Mac's terminal too.
-            "Ctrl-" if key != "C" => "Cmd-",
-            // A longer word is more likely a name, such as Alt-Svc.
-            "Alt-" if key.len() == 1 => "Option-",
-            _ => word,
-        };
-    }
-    localized
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use eframe::egui::os::OperatingSystem;
-
-    #[test]
-    fn only_key_combinations_are_renamed_and_only_on_a_mac() {
-        let context = Context::default();
-        let prose = "“Search” (Ctrl+P), Ctrl-K, Ctrl+Alt+/ or Alt-X";
-        context.set_os(OperatingSystem::Windows);
-        assert_eq!(localize_shortcuts(&context, prose), prose);
-        context.set_os(OperatingSystem::Mac);
-        assert_eq!(localize_shortcuts(&context, prose), "“Search” (Cmd+P), Cmd-K, Cmd+Option+/ or Option-X");
-        let others = "Ctrl-C stops ShardCtrl+1. Alt-Svc, Alternatively, Ctrl";
-        assert_eq!(localize_shortcuts(&context, others), others);
-    }
 
     #[test]
     fn only_a_unit_is_bound_to_its_number() {

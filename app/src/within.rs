@@ -4,8 +4,6 @@
 //! lower bound wins, which keeps the start of an element visible. The `clamp` methods of the standard library and egui would
 //! panic, which must not happen at any window size, so clippy forbids them.
 
-use eframe::egui::{Pos2, Rect, Vec2, vec2};
-
 /// A non-panicking replacement for `clamp`.
 pub trait Within: Sized {
     /// Clamps the value to `lower..=upper`. Returns `lower` if `lower > upper` or the value is NaN.
@@ -37,17 +35,6 @@ macro_rules! impl_for_floats {
 impl_for_integers!(i32 u64 usize);
 impl_for_floats!(f32 f64);
 
-impl Within for Vec2 {
-    fn within(self, lower: Self, upper: Self) -> Self {
-        vec2(self.x.within(lower.x, upper.x), self.y.within(lower.y, upper.y))
-    }
-}
-
-/// The point of `rect` that is nearest to `point`.
-pub(crate) fn nearest_point(rect: Rect, point: Pos2) -> Pos2 {
-    point.to_vec2().within(rect.min.to_vec2(), rect.max.to_vec2()).to_pos2()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -67,6 +54,5 @@ mod tests {
             (f32::NAN.within(1.0, 2.0), 3.0_f32.within(f32::NAN, 2.0), 3.0_f32.within(4.0, f32::NAN)),
             (1.0, 2.0, 4.0)
         );
-        assert_eq!(vec2(9.0, -9.0).within(Vec2::ZERO, vec2(-4.0, 5.0)), Vec2::ZERO);
     }
 }

@@ -3,7 +3,7 @@
 use potholes::state::State;
 use potholes::state::failures::headline::VerdictHeadline;
 use potholes::state::pages::gallery::all_gallery_failures;
-use potholes::theme::Verdict;
+use potholes::verdict::Verdict;
 use run::Playback;
 use run::pictures::diagram::MessageDiagram;
 use run::pictures::scene::{FigureContent, Target};

@@ -12,7 +12,7 @@ use sim::names::{DisplayNames, NameKind};
 use sim::view::{ActorStatus, ActorView, InFlightMessageView};
 use sim::{ActorId, ClusterView, Lab, Span};
 
-use crate::icons::Icon;
+use crate::icon::Icon;
 
 /// The default slowdown factor for a node or a disk.
 pub const DEFAULT_SLOWDOWN_FACTOR: u32 = 10;

@@ -4,7 +4,7 @@ use run::moves::Move;
 use sim::trace::timeline_data::RoleCategory;
 use sim::{ActorId, MessageId};
 
-use crate::icons::Icon;
+use crate::icon::Icon;
 
 /// A card has at most this many buttons besides the one for requests. The last may be a menu of the others.
 pub(crate) const MAX_BUTTONS: usize = 2;

@@ -9,7 +9,7 @@ use run::moves::Move;
 use super::input::Choice;
 use super::text::{self, small};
 use crate::action::moves::Effects;
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::theme::{self, FontWeight, spacing};
 use crate::widgets::{self, Button};
 

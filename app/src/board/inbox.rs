@@ -11,7 +11,8 @@ use super::input::{Input, Stop};
 use super::layout::{INBOX_HEADING_HEIGHT, Place};
 use super::text::{self, small, strong};
 use crate::action::moves::{SentMessage, Waiting};
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::theme::{self, FontWeight, spacing};
 use crate::widgets::{self, marks};
 

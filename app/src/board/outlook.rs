@@ -6,7 +6,8 @@ use eframe::egui::{Color32, Galley, Rect, Role, Sense, Stroke, StrokeKind, Ui, V
 use run::search::every_order::Outlook;
 
 use super::text;
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::theme::{self, FontWeight, TextSize};
 use crate::widgets;
 

@@ -7,7 +7,7 @@ use sim::view::{ActorStatus, ActorView};
 use super::actor_layout::{
     ActorPosition, MIN_RADIUS_FOR_RAISED_CROWN, leader_crown_width, radius_with_status_rings,
 };
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::within::Within;
 
 /// Whether an actor is drawn with a crown: it is a running or paused node that is, or believes it is, the leader.

@@ -12,7 +12,8 @@ use sim::{ActorId, ClusterView, MessageId};
 use crate::action::UiAction;
 pub use crate::action::fault_controls::message_selector;
 use crate::action::fault_controls::{self, Control, LabFaults};
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 
 /// The actor, link or message that the fault injection menu acts on.

@@ -10,7 +10,7 @@ use super::nodes::CanvasPainter;
 use super::partition_boundary::{PartitionBoundary, PartitionStyle, cut_mark_fraction};
 use super::primitives;
 use super::text_layout::{MessageLabelPill, PlacedCanvasTexts};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::theme::spacing;
 
 /// The radius of the dot that shows an in-flight message without a label, in points.

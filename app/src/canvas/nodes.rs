@@ -24,7 +24,8 @@ use super::decorations::{crown_rect, fault_badges, has_leader_crown};
 use super::labels::LabelCache;
 use super::primitives;
 use super::text_layout::{PlacedCanvasTexts, QUEUE_INDICATOR_GEOMETRY, TextEmphasis};
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::theme::{Palette, blend_colours, spacing};
 use crate::within::Within;
 

@@ -164,15 +164,17 @@ mod tests {
 
     #[test]
     fn a_site_label_shows_the_latency_to_earlier_sites() {
-        let mut state =
-            crate::state::State::restore(crate::state::storage::saved_state::SavedState::default());
+        let mut run = run::Run::new(catalog::lab("raft").unwrap());
         for command in ["site east n1 n2", "site west n3", "apart east west 30ms"] {
-            state.apply_action(crate::action::UiAction::Do(sim::command::parse_command(command).unwrap()));
+            run.commands.push(sim::command::parse_timed_command(&format!("0s {command}")).unwrap());
         }
-        let places = site_groups(state.playback.view());
+        let mut playback = run::Playback::new(run);
+        playback.advance_to(sim::Time::millis(1));
+
+        let places = site_groups(playback.view());
         let labels: Vec<&str> = places.iter().map(|place| &*place.title).collect();
         assert_eq!(labels, ["east", "west, 30 ms from east"]);
         let west = ActorSelector::Site("west".into());
-        assert_eq!(actors_matching_selectors(state.playback.view(), &[west]), [ActorId::node(3)]);
+        assert_eq!(actors_matching_selectors(playback.view(), &[west]), [ActorId::node(3)]);
     }
 }

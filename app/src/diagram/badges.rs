@@ -8,8 +8,8 @@ use sim::trace::timeline_data::MessageOutcome;
 use super::geometry::point_on;
 use super::labels::{ARROW_COST, Label, Labeller, RIVAL_COST, Style, arrow_text, badge_within, square};
 use super::placer::{Candidate, around};
+use crate::geometry::nearest_point;
 use crate::widgets::marks::BADGE_SIZE;
-use crate::within::nearest_point;
 
 /// The space between a badge and its label.
 pub(super) const BADGE_GAP: f32 = 5.0;

@@ -7,8 +7,8 @@ use sim::trace::timeline_data::MessageOutcome;
 
 use super::geometry::{BREAK_SIGN_SIZE, Flow, Geometry, ValueSizes, distance_to_path, point_on};
 use super::placer::{Candidate, Placer, around, beside_path, path_crosses};
+use crate::geometry::nearest_point;
 use crate::widgets::marks::BADGE_SIZE;
-use crate::within::nearest_point;
 
 /// The space between a value and its frame.
 pub(super) const VALUE_PADDING: Vec2 = vec2(6.0, 3.0);

@@ -16,9 +16,9 @@ use super::geometry::{BREAK_SIGN_SIZE, Flow, point_on};
 use super::labels::{Label, Style, VALUE_PADDING};
 use super::layout::{Emphasis, Layout, is_arrow_among};
 use crate::action::{Selection, UiAction};
+use crate::geometry::nearest_point;
 use crate::theme::{self, FontWeight, Palette, blend_colours};
 use crate::widgets::marks::{self, BADGE_SIZE};
-use crate::within::nearest_point;
 
 const ARROW_WIDTH: f32 = 1.4;
 const MARKED_ARROW_WIDTH: f32 = 2.6;

@@ -19,14 +19,15 @@ use sim::lab::code::files;
 use sim::lab::code::{Language, ProgramError};
 
 use crate::action::{InternalAction, RunEdit, SidePanelTab, UiAction, ViolationSearchAction, WorkAction};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::panels::debugger::origin::ReceivedResponse;
 use crate::panels::debugger::wording::short_location;
 use crate::panels::problems::linked_work;
 use crate::state::State;
 use crate::state::programs::zip;
 use crate::text_format::format_count_with_noun;
-use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::theme::{self, FontWeight, TextSize, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::code::EditorRequest;
 use crate::widgets::{self, CodeEditor};
 use buttons::{

@@ -4,6 +4,7 @@
 use eframe::egui::{Align2, Area, Event, Id, Key, Modal, Modifiers, ScrollArea, Ui, vec2};
 
 use crate::action::UiAction;
+use crate::shortcuts::{debug_shortcut_label, shortcut_label};
 use crate::state::State;
 use crate::state::palette_search::{self, SearchEntry, SearchEntryAction, SearchEntryKind, SearchIndex};
 use crate::theme::{self, spacing};
@@ -186,8 +187,10 @@ fn show_result_row(ui: &mut Ui, entry: &SearchEntry, is_highlighted: bool) -> ef
         "" => entry.category_label().to_owned(),
         lab => format!("{} · {lab}", entry.category_label()),
     };
-    let key = entry.key.map(|key| key.shortcut_label(ui.ctx()));
-    let key = key.or_else(|| Some(entry.debug_command()?.shortcut_label(ui.ctx()))).unwrap_or_default();
+    let key = entry.key.map(|key| shortcut_label(ui.ctx(), key));
+    let key = key
+        .or_else(|| Some(debug_shortcut_label(ui.ctx(), entry.debug_command()?.command)))
+        .unwrap_or_default();
     // Show a term's whole definition, but only the start of other descriptions.
     let lines = match entry.kind {
         SearchEntryKind::GlossaryTerm => usize::MAX,

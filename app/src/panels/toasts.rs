@@ -5,7 +5,7 @@ use eframe::egui::{Align2, Area, Frame, Id, Label, Rect, Sense, Ui, vec2};
 use sim::kit::capitalized;
 
 use crate::action::UiAction;
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets;

@@ -9,11 +9,14 @@ use eframe::egui::{
 use crate::action::{AppPage, DebugAction, DebugCommandInfo, Selection, SidePanelTab, UiAction, orders};
 use crate::command::Command as Key;
 use crate::files::web_app;
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::panels::workbench::{mode_switch, scene_bar};
+use crate::shortcuts::{debug_shortcut_label, shortcut_label};
 use crate::state::State;
 use crate::state::failures::headline::HeadlineSubject;
-use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::theme::{self, FontWeight, TextSize, spacing};
+use crate::verdict::Verdict;
 use crate::widgets;
 
 /// The minimum width of the desktop top bar, in points, at which no label is shortened.
@@ -108,7 +111,7 @@ fn show_debug_button(ui: &mut Ui, state: &State) {
         return;
     }
     let info = DebugCommandInfo::TOGGLE;
-    let tooltip = format!("{} ({})", info.tooltip, info.shortcut_label(ui.ctx()));
+    let tooltip = format!("{} ({})", info.tooltip, debug_shortcut_label(ui.ctx(), info.command));
     if widgets::Button::secondary("Debug").selected(state.is_debugging()).tooltip(&tooltip).show(ui).clicked()
     {
         state.queued_actions.push(DebugAction::Run(info.command));
@@ -282,7 +285,7 @@ fn show_menu_entry(ui: &mut Ui, key: Key, actions: &mut Vec<UiAction>) {
         ui.close();
     }
     let text =
-        (key.entry().label, eframe::egui::Atom::grow(), RichText::new(key.shortcut_label(ui.ctx())).weak());
+        (key.entry().label, eframe::egui::Atom::grow(), RichText::new(shortcut_label(ui.ctx(), key)).weak());
     if ui.button(text).clicked() {
         actions.push(UiAction::Window(key));
         ui.close();
@@ -353,7 +356,7 @@ pub fn show_logo(ui: &mut Ui, shows_app_name: bool, actions: &mut Vec<UiAction>)
         let top = rect.center().y - galley.size().y / 2.0;
         ui.painter().galley(eframe::egui::pos2(left, top), galley, palette.text);
     }
-    if widgets::with_tooltip(response, "Home", &Key::GoHome.shortcut_label(ui.ctx())).clicked() {
+    if widgets::with_tooltip(response, "Home", &shortcut_label(ui.ctx(), Key::GoHome)).clicked() {
         actions.push(UiAction::Open(Some(AppPage::Home)));
     }
     ui.add_space(spacing::STANDARD_GAP);
@@ -493,16 +496,16 @@ pub fn play_button(ui: &mut Ui, state: &State) -> Response {
     let (icon, name) = if state.pace.is_playing() { (Icon::Pause, "Pause") } else { (Icon::Play, "Play") };
     if state.lesson.is_some() {
         // During a lesson, only the lesson's own button is prominent.
-        return widgets::icon_button(ui, icon, name, &Key::PlayOrPause.shortcut_label(ui.ctx()));
+        return widgets::icon_button(ui, icon, name, &shortcut_label(ui.ctx(), Key::PlayOrPause));
     }
-    widgets::round_button(ui, icon, name, &Key::PlayOrPause.shortcut_label(ui.ctx()))
+    widgets::round_button(ui, icon, name, &shortcut_label(ui.ctx(), Key::PlayOrPause))
 }
 
 /// Shows an icon button for an app command, such as "Step back". `key` identifies the command, not a keyboard key. The caller
 /// must run the command if the button is clicked.
 pub fn command_icon_button(ui: &mut Ui, key: Key) -> Response {
     let entry = key.entry();
-    widgets::icon_button(ui, entry.icon.unwrap_or(Icon::More), entry.label, &key.shortcut_label(ui.ctx()))
+    widgets::icon_button(ui, entry.icon.unwrap_or(Icon::More), entry.label, &shortcut_label(ui.ctx(), key))
 }
 
 /// Shows the current simulated time and, when viewing the past, the "Go to latest" button.
@@ -591,7 +594,7 @@ fn show_icon_buttons(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut V
             actions.push(UiAction::Window(key));
         }
     }
-    let key = Key::OpenCommandPalette.shortcut_label(ui.ctx());
+    let key = shortcut_label(ui.ctx(), Key::OpenCommandPalette);
     let is_wide = bar_width > if state.is_welcome_screen() { 480.0 } else { MIN_WIDTH_FOR_SEARCH_LABEL };
     let search = if is_wide {
         widgets::search_button(ui, &key)

@@ -9,7 +9,7 @@ use super::phone_layout::bottom_bar_ui;
 use super::{App, PHONE_BOTTOM_BAR_HEIGHT, WIDE_COLUMN_WIDTH, scrollable_tab_ui, with_clipped_ui};
 use crate::action::{Answer, DebugAction, DebugCommand, Pane, SidePanelTab, UiAction};
 use crate::diagram::DiagramView;
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::panels::debugger::line_runs::LineRunsPane;
 use crate::panels::debugger::origin::OriginPane;
 use crate::panels::debugger::{failure, stack, values::ValuesPane};

@@ -9,7 +9,7 @@ use super::stage::TimeBar;
 use super::{App, scrollable_tab_ui, with_clipped_ui};
 use crate::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use crate::command::Command;
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::theme::{self, spacing};
 use crate::widgets;
 

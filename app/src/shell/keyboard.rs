@@ -3,8 +3,9 @@
 use eframe::egui::{self, Context, Key};
 
 use super::App;
-use crate::action::{AppPage, DEBUG_COMMANDS, DebugAction, Selection, UiAction};
+use crate::action::{AppPage, DebugAction, Selection, UiAction};
 use crate::command;
+use crate::shortcuts::{DEBUG_SHORTCUTS, take_pressed_shortcuts};
 use crate::state::pages::address::Page;
 
 impl App {
@@ -32,7 +33,7 @@ impl App {
         if !is_overlay_open && !is_run_hidden && self.state.history.is_none() {
             self.handle_debugger_shortcuts(context);
         }
-        let pressed = command::take_pressed_shortcuts(context, letters && !is_overlay_open);
+        let pressed = take_pressed_shortcuts(context, letters && !is_overlay_open);
         for command in pressed.commands {
             if let Some(action) = self.state.history_editor_shortcut(command) {
                 self.state.queued_actions.push(action);
@@ -71,12 +72,12 @@ impl App {
             Key::ArrowUp | Key::ArrowDown => can_step && context.memory(|memory| memory.focused().is_none()),
             _ => state.saved.preferences.letter_keys && !context.text_edit_focused(),
         };
-        for info in &DEBUG_COMMANDS {
-            for shortcut in info.keys.iter().filter(|shortcut| is_free(shortcut.logical_key)) {
-                let presses = context
-                    .input_mut(|input| input.count_and_consume_key(shortcut.modifiers, shortcut.logical_key));
-                (0..presses).for_each(|_| state.queued_actions.push(DebugAction::Run(info.command)));
-            }
+        for (command, shortcut) in
+            DEBUG_SHORTCUTS.iter().filter(|(_, shortcut)| is_free(shortcut.logical_key))
+        {
+            let presses = context
+                .input_mut(|input| input.count_and_consume_key(shortcut.modifiers, shortcut.logical_key));
+            (0..presses).for_each(|_| state.queued_actions.push(DebugAction::Run(*command)));
         }
     }
 

@@ -8,7 +8,7 @@ use super::{
 };
 use crate::action::{MESSAGES_TAB_ID, RULES_TAB_ID, SidePanelTab, UiAction};
 use crate::command;
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::panels::learning::lesson;
 use crate::panels::top_bar;
 use crate::panels::workbench::{scene_bar, time_controls};

@@ -5,7 +5,7 @@ use eframe::egui::{Align, Layout, ScrollArea, Ui, UiBuilder, vec2};
 use super::App;
 use crate::action::{InternalAction, SidePanelTab, UiAction, ViolationSearchAction};
 use crate::command;
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::panels::failures::{run_summary, verdict, violation_search};
 use crate::panels::learning::lesson;
 use crate::panels::problems::named_tests;

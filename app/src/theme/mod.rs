@@ -10,7 +10,8 @@ mod palette;
 pub mod spacing;
 mod type_scale;
 
-pub use palette::{NodeRole, Palette, Verdict, blend_colours};
+use crate::verdict::Verdict;
+pub use palette::{NodeRole, Palette, blend_colours};
 pub use type_scale::{
     FontWeight, HEADLINE_STYLE_NAME, SECONDARY_STYLE_NAME, SUBTITLE_STYLE_NAME, TextSize, accent_text,
     body_text, heading_text, headline_text, mono_font, mono_font_sized, mono_medium_font, mono_text,

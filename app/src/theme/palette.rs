@@ -4,6 +4,7 @@
 //! accent marks what is actionable or selected, and roles and terms have their own colours. The tests below enforce contrast
 //! ratios of at least 4.5:1 for text on each of its backgrounds and 3:1 for meaningful lines.
 
+use crate::verdict::Verdict;
 use eframe::egui::Color32;
 
 /// The colours of one theme. Get it with [`super::palette()`].
@@ -71,20 +72,6 @@ pub enum NodeRole {
     Follower,
     /// A node that is not running.
     Down,
-}
-
-/// The status of a guarantee, which selects its colours.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Verdict {
-    /// The guarantee has held so far.
-    Holds,
-    /// The guarantee has been violated.
-    Violated,
-    /// It is not yet known whether the guarantee holds.
-    Undecided,
-    /// The simulated system does not claim this guarantee, so it neither passes nor fails. The UI describes in text what
-    /// happened.
-    NotGuaranteed,
 }
 
 const fn colour_from_hex(rgb: u32) -> Color32 {

@@ -18,7 +18,8 @@ use crate::canvas::labels::{LabelCache, LabelStyle};
 use crate::canvas::overlap::{PaintedElement, PaintedElementKind};
 use crate::canvas::primitives;
 use crate::causal_filter::CausalVisibility;
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::theme::{FontWeight, Palette, TextSize, blend_colours, spacing};
 use crate::within::Within;
 

@@ -4,8 +4,8 @@ use eframe::egui::{Align2, Pos2, Rect, Vec2, pos2, vec2};
 use run::pictures::scene::Mark;
 
 use super::mark_outlines::{self, Drawing, MarkOutline};
+use crate::geometry::nearest_point;
 use crate::widgets::marks::BADGE_SIZE;
-use crate::within::nearest_point;
 
 /// The gap between a badge and its label.
 const LABEL_GAP: f32 = 5.0;

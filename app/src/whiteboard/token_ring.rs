@@ -8,8 +8,8 @@ use sim::whiteboard::{DiagramItem, ItemStyle, RingKey, RingToken, TokenChange, T
 use super::DiagramSizeHint;
 use super::diagram_painter::{DiagramPainter, LABEL_LINE_HEIGHT, heading_font, label_font, small_font};
 use super::grips::Track;
+use crate::geometry::nearest_point;
 use crate::theme::blend_colours;
-use crate::within::nearest_point;
 
 pub(super) const SIZE_HINT: DiagramSizeHint =
     DiagramSizeHint { min_size: vec2(290.0, 290.0), preferred_width: 440.0 };

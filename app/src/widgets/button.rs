@@ -11,7 +11,8 @@ use super::{
     hover_or_press_fill, label_font, layout_single_line, paint_focus_ring, paint_text_left_aligned,
     paint_text_right_aligned, set_accessible_name, set_accessible_selection, shortcut_font, with_tooltip,
 };
-use crate::icons::{self, Icon, StepIcon};
+use crate::icon::Icon;
+use crate::icons::{self, StepIcon};
 use crate::theme::{self, FontWeight, TextSize, spacing};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -9,8 +9,10 @@ use super::{
     hover_or_press_fill, label_font, layout_single_line, paint_focus_ring, paint_text_centred,
     paint_text_left_aligned, set_accessible_name,
 };
-use crate::icons::{self, Icon};
-use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::icon::Icon;
+use crate::icons;
+use crate::theme::{self, FontWeight, TextSize, spacing};
+use crate::verdict::Verdict;
 
 /// The egui responses of a [`fault_chip`]: one for the fault's description and one for its heal button.
 pub struct FaultChipResponse {

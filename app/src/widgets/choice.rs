@@ -10,7 +10,8 @@ use super::{
     label_font, layout_single_line, layout_wrapped, paint_focus_ring, paint_text_centred,
     paint_text_left_aligned, set_accessible_selection,
 };
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 
 /// Shows a full-width radio button.

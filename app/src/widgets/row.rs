@@ -14,8 +14,10 @@ use super::{
     layout_single_line, layout_wrapped, paint_focus_ring, paint_text_centred, paint_text_left_aligned,
     paint_text_right_aligned, set_accessible_name, shortcut_font,
 };
-use crate::icons::{self, Icon};
-use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::icon::Icon;
+use crate::icons;
+use crate::theme::{self, FontWeight, TextSize, spacing};
+use crate::verdict::Verdict;
 
 /// Shows a keyboard shortcut as a keycap.
 pub fn shortcut_keycap(ui: &mut Ui, key: &str) -> Response {

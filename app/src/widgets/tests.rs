@@ -5,9 +5,9 @@ use egui_kittest::{Harness, kittest::Queryable as _};
 
 use super::choice::max_tab_width_to_fit;
 use super::*;
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::raster::SoftwareRenderer;
-use crate::theme::Verdict;
+use crate::verdict::Verdict;
 
 #[derive(Default)]
 struct TestState {

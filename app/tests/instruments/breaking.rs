@@ -77,7 +77,7 @@ fn a_shortcut_opens_the_search_and_its_result_is_shown_at_the_violation() {
         state.search.latest_search().and_then(ViolationSearch::smallest_failing_run).expect("it is found");
     assert_eq!(state.playback.run(), found);
     assert_eq!(state.playback.shown_moment(), RunPosition::end_of(broken.at));
-    assert_eq!(state.verdict_headline().verdict, potholes::theme::Verdict::Violated);
+    assert_eq!(state.verdict_headline().verdict, potholes::verdict::Verdict::Violated);
     assert!(state.verdict_headline().words.starts_with(headline), "{}", state.verdict_headline().words);
     window.get_by_label("Not linearizable");
     window.get_by_role_and_label(Role::Button, "Replay the failure");

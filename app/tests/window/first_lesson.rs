@@ -11,7 +11,7 @@ use potholes::action::{LessonAction, UiAction};
 use potholes::state::State;
 use potholes::state::learning::lesson::{ActiveLesson, LessonPrimaryButton, WELCOME_LESSON_ID};
 use potholes::state::storage::saved_state::SavedState;
-use potholes::theme::Verdict;
+use potholes::verdict::Verdict;
 
 const DESK: Vec2 = vec2(1280.0, 800.0);
 const PHONES: [Vec2; 3] = [vec2(390.0, 844.0), vec2(390.0, 664.0), vec2(844.0, 390.0)];

@@ -1,7 +1,7 @@
 //! The headline reports the most serious problem at the current time.
 
 use potholes::state::failures::headline::VerdictHeadline;
-use potholes::theme::Verdict;
+use potholes::verdict::Verdict;
 use run::{Playback, PlaybackProgress, Run};
 use sim::command::parse_timed_command;
 use sim::{RunPosition, Time};

@@ -1,10 +1,7 @@
 //! The debugger's commands for the keyboard and the command palette. The released [`Command`](crate::command::Command) is exhaustive,
 //! so it cannot list them.
 
-use eframe::egui::{Context, Key, KeyboardShortcut, Modifiers};
-
 use super::LineMotion;
-use crate::command::format_shortcut;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DebugCommand {
@@ -15,92 +12,75 @@ pub(crate) enum DebugCommand {
     Step(LineMotion),
 }
 
-/// A command with its names and shortcuts.
+/// A command with its names.
 pub(crate) struct DebugCommandInfo {
     pub command: DebugCommand,
     /// The text that runs the command when it is opened as a link, which is how a palette entry runs it.
     pub address: &'static str,
     pub label: &'static str,
     pub tooltip: &'static str,
-    /// Only the first is displayed.
-    pub keys: &'static [KeyboardShortcut],
 }
 
-const fn key(modifiers: Modifiers, key: Key) -> KeyboardShortcut {
-    KeyboardShortcut::new(modifiers, key)
-}
-
-/// A shortcut also matches with further modifiers, so those that have one come first.
 pub(crate) const DEBUG_COMMANDS: [DebugCommandInfo; 10] = [
     DebugCommandInfo {
         command: DebugCommand::Toggle,
         address: "#debugger/toggle",
         label: "Debugger",
         tooltip: "Open or close the debugger, which shows every value, its history and the lines that ran",
-        keys: &[key(Modifiers::SHIFT, Key::D)],
     },
     DebugCommandInfo {
         command: DebugCommand::GoToFailure,
         address: "#debugger/failure",
         label: "Debug the failure",
         tooltip: "Open the debugger at the moment of the failure",
-        keys: &[key(Modifiers::SHIFT, Key::F)],
     },
     DebugCommandInfo {
         command: DebugCommand::NewWatch,
         address: "#debugger/watch",
         label: "Watch an expression",
         tooltip: "Show an expression's value on each node, and when it changed",
-        keys: &[key(Modifiers::SHIFT, Key::W)],
     },
     DebugCommandInfo {
         command: DebugCommand::ShowOutput,
         address: "#debugger/output",
         label: "Printed output",
         tooltip: "Show what the program has printed, and its errors",
-        keys: &[],
     },
     DebugCommandInfo {
         command: DebugCommand::Step(LineMotion::Into),
         address: "#debugger/into",
         label: "Step into",
         tooltip: "Go to the next line, entering a call",
-        keys: &[key(Modifiers::SHIFT, Key::ArrowDown)],
     },
     DebugCommandInfo {
         command: DebugCommand::Step(LineMotion::Out),
         address: "#debugger/out",
         label: "Step out",
         tooltip: "Go to the line after the current call",
-        keys: &[key(Modifiers::SHIFT, Key::ArrowUp)],
     },
     DebugCommandInfo {
         command: DebugCommand::Step(LineMotion::BackInto),
         address: "#debugger/back-into",
         label: "Step back into",
         tooltip: "Go to the previous line, entering a call",
-        keys: &[],
     },
     DebugCommandInfo {
         command: DebugCommand::Step(LineMotion::BackOut),
         address: "#debugger/back-out",
         label: "Step back out",
         tooltip: "Go back to the line that made the current call",
-        keys: &[],
     },
     DebugCommandInfo {
         command: DebugCommand::Step(LineMotion::Back),
         address: "#debugger/back",
         label: "Step back a line",
         tooltip: "Go to the previous line, without entering calls",
-        keys: &[key(Modifiers::NONE, Key::ArrowUp), key(Modifiers::SHIFT, Key::F10)],
     },
     DebugCommandInfo {
         command: DebugCommand::Step(LineMotion::Over),
         address: "#debugger/over",
         label: "Step over",
         tooltip: "Go to the next line, without entering calls",
-        keys: &[key(Modifiers::NONE, Key::ArrowDown), key(Modifiers::NONE, Key::F10)],
     },
 ];
 
@@ -109,10 +89,5 @@ impl DebugCommandInfo {
 
     pub fn from_address(address: &str) -> Option<&'static Self> {
         DEBUG_COMMANDS.iter().find(|info| info.address == address)
-    }
-
-    /// The displayed shortcut, which is empty if the command has none.
-    pub fn shortcut_label(&self, context: &Context) -> String {
-        self.keys.first().map_or_else(String::new, |key| format_shortcut(context, key))
     }
 }

@@ -7,10 +7,10 @@ use sim::lab::code::files::{self, ProgramFile};
 use super::{EditorBuffer, EditorButtonAction, earlier_draft_label};
 use crate::action::{DebugAction, DebugCommand, RunEdit, UiAction};
 use crate::command::Command;
-use crate::icons::Icon;
+use crate::icon::Icon;
+use crate::shortcuts::localize_shortcuts;
 use crate::state::State;
 use crate::state::programs::language::language_setting;
-use crate::text_format::localize_shortcuts;
 use crate::theme;
 use crate::widgets::{self, Button};
 

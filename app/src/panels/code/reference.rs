@@ -8,9 +8,9 @@ use sim::lab::code::Language;
 
 use crate::command::Command;
 use crate::downloads::{DownloadableText, text_file};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::panels::loading;
-use crate::text_format::localize_shortcuts;
+use crate::shortcuts::localize_shortcuts;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets;
 

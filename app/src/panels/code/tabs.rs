@@ -10,7 +10,7 @@ use sim::lab::code::files::{self, FileSpan, FilesError, ProgramFile};
 
 use super::open_file::{OpenFile, SplitProgram};
 use crate::action::UiAction;
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::state::State;
 use crate::theme::{self, TextSize, spacing};
 use crate::widgets::{self, Button};

@@ -5,7 +5,8 @@ use eframe::egui::{Align, Layout, ProgressBar, Ui};
 use crate::action::{DebugAction, DebugCommand, UiAction};
 use crate::panels::failures::{requirement, verdict};
 use crate::state::State;
-use crate::theme::{self, Verdict, spacing};
+use crate::theme::{self, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 
 pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {

@@ -9,7 +9,8 @@ use sim::{ActorId, MessageId, OperationId};
 
 use super::wording::{describe_event, line_title, short_location, source_text};
 use crate::action::{CodeAction, DebugAction};
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::state::State;
 use crate::state::debugger::questions::trail::Stop;
 use crate::text_format::truncate_with_ellipsis;

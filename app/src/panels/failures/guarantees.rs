@@ -12,7 +12,8 @@ use sim::{EventId, Lab, Time};
 
 use crate::action::UiAction;
 use crate::text_format::truncate_numbers_to_three_decimals;
-use crate::theme::{self, Verdict, spacing};
+use crate::theme::{self, spacing};
+use crate::verdict::Verdict;
 use crate::widgets;
 
 /// The indent of the text under a guarantee's name, in points. It aligns the text with the name.

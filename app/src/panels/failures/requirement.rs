@@ -9,7 +9,8 @@ use crate::action::{DebugAction, DebugCommand, Selection, UiAction};
 use crate::panels::debugger::{failure, origin};
 use crate::state::State;
 use crate::text_format::bind_units;
-use crate::theme::{self, Verdict, spacing};
+use crate::theme::{self, spacing};
+use crate::verdict::Verdict;
 use crate::widgets;
 
 /// Shows the result, if the run has a requirement. Returns whether that takes the place of the run's own verdict.

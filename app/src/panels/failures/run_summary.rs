@@ -6,11 +6,12 @@ use eframe::egui::{Align, Label, Layout, RichText, Ui};
 use super::story;
 use crate::action::{RunSummaryAction, UiAction};
 use crate::command::Command as Key;
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::state::State;
 use crate::state::failures::headline::VerdictHeadline;
 use crate::state::failures::run_summary::{EditedRunOutcome, RunSummaryState};
-use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::theme::{self, FontWeight, TextSize, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 
 /// Shows the panel that summarises a run that is shared by link: what happened, what led to the failure and why it was possible.

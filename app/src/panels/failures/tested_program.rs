@@ -4,7 +4,8 @@ use eframe::egui::Ui;
 
 use crate::state::State;
 use crate::state::failures::search_task::TestedProgram;
-use crate::theme::{self, Verdict};
+use crate::theme;
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 
 /// Names a program by a short digest of its text, so that the same text always has the same name.

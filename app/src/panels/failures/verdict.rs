@@ -18,7 +18,8 @@ use crate::action::{Selection, UiAction};
 use crate::command::Command as Key;
 use crate::state::State;
 use crate::state::failures::headline::{HeadlineSubject, VerdictHeadline, unchecked_reason};
-use crate::theme::{self, TextSize, Verdict, spacing};
+use crate::theme::{self, TextSize, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 
 /// Shows the verdict panel: the run's verdict, any counterexample and the list of guarantees.

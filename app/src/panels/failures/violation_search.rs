@@ -20,7 +20,8 @@ use crate::state::State;
 use crate::state::failures::search::{ViolationSearch, available_search_goals, with_program_of};
 use crate::state::pages::pothole_demos::{self, InjectedBugDemo};
 use crate::text_format::format_count_with_noun;
-use crate::theme::{self, Verdict, spacing};
+use crate::theme::{self, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 
 /// Shows the "Break something" panel. It offers ready-made demonstrations of the lab's planted bugs and a form that starts a

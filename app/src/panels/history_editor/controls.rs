@@ -4,7 +4,7 @@ use eframe::egui::{Align, Layout, Popup, Response, Ui};
 use lessons::history_editor::{Edit, Freedom, NOTHING, client_name};
 
 use crate::action::{ActionQueue, HistoryEditorAction};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::state::history_editor::editor::HistoryEditor;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};

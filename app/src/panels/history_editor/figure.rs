@@ -8,7 +8,8 @@ use lessons::history_editor::{END_OF_TIME, History, NOTHING, Operation, Proof};
 
 use super::arrows::{self, Arrow, Reason};
 use super::geometry::Geometry;
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::state::history_editor::editor::HistoryEditor;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets;

@@ -6,7 +6,8 @@ use lessons::history_editor::{Model, Proof};
 use crate::action::{ActionQueue, HistoryEditorAction};
 use crate::icons;
 use crate::state::history_editor::editor::HistoryEditor;
-use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::theme::{self, FontWeight, TextSize, spacing};
+use crate::verdict::Verdict;
 use crate::widgets;
 
 /// The distance between a set's outline and the next one inside it.

@@ -3,7 +3,7 @@
 use eframe::egui::{Align, Layout, Popup, Ui};
 
 use crate::action::{ActionQueue, HistoryEditorAction, UiAction};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::panels::top_bar;
 use crate::state::history_editor::address::TITLE;
 use crate::state::history_editor::examples::EXAMPLES;

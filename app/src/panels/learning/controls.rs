@@ -13,7 +13,8 @@ use lessons::task::{Availability, Control, Offer};
 
 use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};
 use crate::action::InternalAction;
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::state::State;
 use crate::text_format::capitalize_first;
 use crate::theme::{self, FontWeight, TextSize, spacing};

@@ -23,7 +23,8 @@ use super::{
 };
 use crate::action::{LessonAction, RunEdit, UiAction};
 use crate::command::Command;
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::state::State;
 use crate::state::learning::lesson::ActiveLesson;
 use crate::state::learning::study::Status;
@@ -618,7 +619,7 @@ impl<'a> LessonStepRenderer<'a> {
                 _ => "Your program",
             };
             let passed = format!("{subject} passed {}", format_count_with_noun(survived, "trial"));
-            widgets::verdict_heading(ui, theme::Verdict::Holds, &passed);
+            widgets::verdict_heading(ui, crate::verdict::Verdict::Holds, &passed);
             self.announcement.add(Part::Outcome, passed);
         }
         for spans in active_lesson.session().render_closing_text(&state.playback) {
@@ -699,7 +700,7 @@ impl<'a> LessonStepRenderer<'a> {
         let lesson = self.active_lesson.lesson();
         show_divider(ui);
         if self.state.saved.has_finished_lesson(&lesson.id) {
-            widgets::verdict_heading(ui, theme::Verdict::Holds, "Lesson complete");
+            widgets::verdict_heading(ui, crate::verdict::Verdict::Holds, "Lesson complete");
             self.announcement.add(Part::Complete, "Lesson complete");
         } else if !lesson.is_review_lesson() {
             recap::show_steps_left(ui, &self.state.saved, lesson, actions);

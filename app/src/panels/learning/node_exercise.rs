@@ -10,9 +10,11 @@ use super::exercise::{show_task, stage_height};
 use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};
 use super::prose::ProseStyle;
 use crate::action::{ActionQueue, InternalAction, StudyAction};
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::state::learning::node_exercise::{Answer, NodeAttempt};
-use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::theme::{self, FontWeight, TextSize, spacing};
+use crate::verdict::Verdict;
 use crate::whiteboard::show_still_panel;
 use crate::widgets::{self, Button};
 

@@ -10,8 +10,10 @@ use lessons::format::prose::RenderedProseSpan;
 use run::pictures::scene::Mark;
 use sim::RunPosition;
 
-use crate::icons::{self, Icon};
-use crate::text_format::{bind_units, localize_shortcuts};
+use crate::icon::Icon;
+use crate::icons;
+use crate::shortcuts::localize_shortcuts;
+use crate::text_format::bind_units;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets::{self, marks};
 

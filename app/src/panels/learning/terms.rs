@@ -5,7 +5,8 @@ use lessons::StepPhase;
 use run::Playback;
 
 use crate::downloads;
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::state::learning::lesson::ActiveLesson;
 use crate::theme::{self, spacing};
 use crate::widgets;

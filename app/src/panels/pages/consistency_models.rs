@@ -18,8 +18,9 @@ use sim::{OperationId, Time};
 use crate::action::{self, Selection, UiAction};
 use crate::icons;
 use crate::state::State;
-use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::timeline::{self, Timeline};
+use crate::verdict::Verdict;
 use crate::widgets;
 use crate::within::Within;
 

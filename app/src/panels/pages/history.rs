@@ -8,13 +8,16 @@ use run::verdict::guarantees::describe_standard_guarantee;
 use super::consistency_models;
 use crate::action::{self, AppPage, Selection, UiAction};
 use crate::command::Command as Key;
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::panels::failures::verdict;
 use crate::panels::top_bar;
+use crate::shortcuts::shortcut_label;
 use crate::state::pages::history::ImportedHistorySession;
 use crate::text_format::format_count_with_noun;
-use crate::theme::{self, TextSize, Verdict, spacing};
+use crate::theme::{self, TextSize, spacing};
 use crate::timeline::{self, Timeline};
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 use crate::within::Within;
 
@@ -169,7 +172,7 @@ fn show_playback_controls(ui: &mut Ui, history: &ImportedHistorySession, actions
     }
     let (icon, name) = if history.is_playing() { (Icon::Pause, "Pause") } else { (Icon::Play, "Play") };
     let key = Key::PlayOrPause;
-    press(widgets::round_button(ui, icon, name, &key.shortcut_label(ui.ctx())).clicked(), key);
+    press(widgets::round_button(ui, icon, name, &shortcut_label(ui.ctx(), key)).clicked(), key);
     for key in [Key::StepForward, Key::GoToEnd] {
         press(top_bar::command_icon_button(ui, key).clicked(), key);
     }

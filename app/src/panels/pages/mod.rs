@@ -17,7 +17,9 @@ use super::problems::{assignment, submission};
 use crate::action::{AppPage, AppStateBackupAction, UiAction};
 use crate::command::{Command as Key, CommandCategory};
 use crate::files::web_app;
-use crate::icons::Icon;
+use crate::icon::Icon;
+use crate::shortcuts::shortcuts;
+use crate::shortcuts::{debug_shortcut_label, shortcut_label};
 use crate::state::State;
 use crate::state::storage::saved_state::SavedState;
 use crate::state::storage::saved_state::{Preferences, ThemeChoice};
@@ -240,10 +242,11 @@ fn show_preferences(ui: &mut Ui, preferences: &mut Preferences) {
             .num_columns(2)
             .spacing(vec2(spacing::WIDE_GAP, spacing::TIGHT_GAP))
             .show(ui, |ui| {
-                let keys =
-                    Key::ALL.iter().filter(|key| key.entry().topic == *topic && !key.entry().keys.is_empty());
+                let keys = Key::ALL
+                    .iter()
+                    .filter(|key| key.entry().topic == *topic && shortcuts(**key).next().is_some());
                 for key in keys {
-                    widgets::shortcut_keycap(ui, &key.shortcut_label(ui.ctx()));
+                    widgets::shortcut_keycap(ui, &shortcut_label(ui.ctx(), *key));
                     ui.label(theme::body_text(key.entry().label)).on_hover_text(key.entry().tooltip);
                     ui.end_row();
                 }
@@ -254,8 +257,12 @@ fn show_preferences(ui: &mut Ui, preferences: &mut Preferences) {
     Grid::new("debugging").num_columns(2).spacing(vec2(spacing::WIDE_GAP, spacing::TIGHT_GAP)).show(
         ui,
         |ui| {
-            for info in crate::action::DEBUG_COMMANDS.iter().filter(|info| !info.keys.is_empty()) {
-                widgets::shortcut_keycap(ui, &info.shortcut_label(ui.ctx()));
+            for info in &crate::action::DEBUG_COMMANDS {
+                let shortcut = debug_shortcut_label(ui.ctx(), info.command);
+                if shortcut.is_empty() {
+                    continue;
+                }
+                widgets::shortcut_keycap(ui, &shortcut);
                 ui.label(theme::body_text(info.label)).on_hover_text(info.tooltip);
                 ui.end_row();
             }

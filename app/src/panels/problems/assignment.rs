@@ -37,7 +37,7 @@ pub fn show_assignment_bar(
         };
         super::practice::show_status(ui, &state.saved, active_assignment, done);
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
-            if widgets::icon_button(ui, crate::icons::Icon::Close, "Leave the assignment", "").clicked() {
+            if widgets::icon_button(ui, crate::icon::Icon::Close, "Leave the assignment", "").clicked() {
                 super::practice::leave(active_assignment, actions);
             }
             let submit = if done { Button::primary("Submit") } else { Button::secondary("Submit") };

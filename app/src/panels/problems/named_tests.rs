@@ -6,13 +6,15 @@ use lessons::assignment::format::scheme::{describe_points, format_points};
 use lessons::assignment::judge::test_result::{FailureReason, TestOutcome, TestResult};
 
 use crate::action::{TestAction, UiAction};
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::panels::failures::story::plain;
 use crate::state::State;
 use crate::state::problems::project;
 use crate::state::problems::test_suite::{Marks, TestStatus, TestSuite};
 use crate::text_format::bind_units;
-use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::theme::{self, FontWeight, TextSize, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 
 /// The room for a test's icon, by which the lines below its name are indented, in points.

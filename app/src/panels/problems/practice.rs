@@ -13,7 +13,8 @@ use crate::state::problems::practice::ProblemKind;
 use crate::state::problems::project::open_stage_action;
 use crate::state::problems::record::Fact;
 use crate::state::storage::saved_state::SavedState;
-use crate::theme::{self, Verdict, spacing};
+use crate::theme::{self, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 
 /// Shows whether the open assignment or problem is finished.

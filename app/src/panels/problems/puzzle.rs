@@ -8,7 +8,8 @@ use crate::panels::workbench::client::ClientRequestForm;
 use crate::panels::workbench::{moves, selection_card};
 use crate::state::State;
 use crate::state::problems::assignment::ActiveAssignment;
-use crate::theme::{self, Verdict};
+use crate::theme;
+use crate::verdict::Verdict;
 use crate::widgets;
 
 pub(crate) fn show_column(

@@ -4,7 +4,7 @@ use eframe::egui::{Key, Popup, PopupCloseBehavior, ScrollArea, Ui};
 use run::Playback;
 
 use crate::action::{RunEdit, UiAction, WhatIfAnalysisAction};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};

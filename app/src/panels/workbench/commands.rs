@@ -8,7 +8,7 @@ use sim::names::DisplayNames;
 use sim::{RunPosition, TimedCommand};
 
 use crate::action::{RunEdit, UiAction};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};

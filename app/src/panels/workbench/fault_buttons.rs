@@ -8,6 +8,7 @@ use sim::{ActorId, Command, Time};
 
 use crate::action::UiAction;
 use crate::command::Command as Key;
+use crate::shortcuts::shortcut_label;
 use crate::state::State;
 use crate::state::workbench::faults::toggle_fault_command;
 use crate::state::workbench::faults::{self, FaultMenuItem};
@@ -219,7 +220,7 @@ fn show_fault_button(
     let mends = matches!(&command, Some(Command::Mend(_)));
     let label = if mends { "Reconnect" } else { faults::fault_button_label(key, actor) };
     let shown_key =
-        if state.saved.preferences.letter_keys { key.shortcut_label(ui.ctx()) } else { String::new() };
+        if state.saved.preferences.letter_keys { shortcut_label(ui.ctx(), key) } else { String::new() };
     let opens_menu = matches!(key, Key::InjectClockFault | Key::InjectDiskFault);
     let response = match is_compact {
         true => Button::secondary(label).tooltip(key.entry().tooltip).full_width().show(ui),

@@ -19,6 +19,7 @@ use crate::command::Command as Key;
 use crate::number_format::format_grouped_digits;
 use crate::panels::debugger::values::messages::MessageFields;
 use crate::panels::failures::{guarantees, verdict};
+use crate::shortcuts::shortcut_label;
 use crate::state::State;
 use crate::state::workbench::faults::{self, FaultMenuItem};
 use crate::theme::{self, FontWeight, NodeRole, TextSize, spacing};
@@ -453,7 +454,7 @@ pub(super) fn show_multi_selection(
         let response = widgets::shortcut_button(
             ui,
             key.entry().label,
-            &key.shortcut_label(ui.ctx()),
+            &shortcut_label(ui.ctx(), key),
             key.entry().tooltip,
         );
         if response.clicked() {
@@ -606,7 +607,7 @@ fn show_violation_details(ui: &mut Ui, state: &State, violation_index: usize, ac
     let sentence = violation.sentence.to_string();
     widgets::verdict_heading(
         ui,
-        theme::Verdict::Violated,
+        crate::verdict::Verdict::Violated,
         &run::verdict::guarantees::violation_headline(state.lab(), name, &sentence),
     );
     ui.label(theme::body_text(guarantees::clause_to_sentence(&sentence)));

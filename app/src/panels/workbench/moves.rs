@@ -7,7 +7,7 @@ use super::scene_bar::BarContents;
 use crate::action::orders::{self, OrderAction};
 use crate::action::{InternalAction, UiAction};
 use crate::command::Command as Key;
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::panels::top_bar;
 use crate::state::State;
 use crate::state::moves::ModeSwitch;

@@ -5,7 +5,7 @@ use eframe::egui::{Align, Layout, RichText, Ui};
 use super::{chips, time_controls};
 use crate::action::{InternalAction, UiAction};
 use crate::command::Command;
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::panels::top_bar;
 use crate::state::State;
 use crate::theme::{self, TextSize, spacing};

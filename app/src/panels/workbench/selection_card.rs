@@ -6,7 +6,7 @@ use sim::kit::capitalized;
 use super::client::ClientRequestForm;
 use super::{fault_buttons, inspector};
 use crate::action::{Answer, DebugAction, Selection, SidePanelTab, UiAction};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::state::State;
 use crate::theme;
 use crate::widgets;

@@ -229,7 +229,7 @@ fn show_run_branch_list(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAc
                 actions.push(UiAction::Edit(RunEdit::Branch(index)));
             }
             let name = format!("Delete {}", branch.name);
-            if widgets::icon_button(ui, crate::icons::Icon::Close, &name, "").clicked() {
+            if widgets::icon_button(ui, crate::icon::Icon::Close, &name, "").clicked() {
                 actions.push(UiAction::Edit(RunEdit::ForgetBranch(index)));
             }
         });

@@ -3,7 +3,7 @@
 use eframe::egui::{Popup, Ui};
 
 use crate::state::workbench::things_to_try::ThingToTry;
-use crate::theme::Verdict;
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 
 /// Shows the whole checklist.

@@ -15,7 +15,7 @@ use crate::action::SidePanelTab;
 use crate::state::State;
 use crate::state::problems::practice::ProblemKind;
 use crate::state::workbench::faults::separates;
-use crate::theme::Verdict;
+use crate::verdict::Verdict;
 
 /// A short statement of the run's most serious problem, or that there is none.
 #[derive(Clone, Debug, PartialEq)]

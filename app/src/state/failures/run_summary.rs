@@ -16,7 +16,7 @@ use crate::action::TimelineAutoFitTarget;
 use crate::action::{self, SidePanelTab};
 use crate::state::State;
 use crate::state::workbench::playback_speed::PlaybackDirection;
-use crate::theme::Verdict;
+use crate::verdict::Verdict;
 
 /// The maximum length, in characters, of the caption that a user can attach to a shared link.
 pub const MAX_CAPTION_CHARS: usize = 600;

@@ -10,7 +10,7 @@ use sim::view::ActorStatus;
 
 use super::requests::{self, Example};
 use crate::action::moves::{Card, MAX_BUTTONS, MoveButton, Request, Row, Status, Waiting};
-use crate::icons::Icon;
+use crate::icon::Icon;
 
 /// How many of a node's fields its card shows, unless the author has chosen them.
 const DEFAULT_FIELD_COUNT: usize = 3;

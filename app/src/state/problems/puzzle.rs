@@ -199,7 +199,7 @@ mod tests {
         let headline = state.verdict_headline();
         assert_eq!(
             (headline.verdict, &*headline.words),
-            (crate::theme::Verdict::Violated, "Two lock holders")
+            (crate::verdict::Verdict::Violated, "Two lock holders")
         );
     }
 
@@ -213,7 +213,7 @@ mod tests {
         assert_eq!(state.verdict_headline().short, "Goal not met");
         issue(&mut state, "get c1 k0");
         wait(&mut state, 10);
-        assert_eq!(state.verdict_headline().verdict, crate::theme::Verdict::Violated);
+        assert_eq!(state.verdict_headline().verdict, crate::verdict::Verdict::Violated);
     }
 
     #[test]

@@ -5,7 +5,6 @@
 use sim::Lab;
 use sim::collections::ordered::{SortedMap, SortedSet};
 
-use eframe::egui::ThemePreference;
 use serde::{Deserialize, Serialize};
 
 use crate::action::SidePanelTab;
@@ -21,7 +20,7 @@ pub const STARTUP_CRASH_COUNT_KEY: &str = "potholes-stops";
 /// The maximum size of the saved state's JSON, in bytes. The app never writes a larger document, and refuses to load one.
 pub(crate) const MAX_SAVED_BYTES: usize = 4 << 20;
 
-/// The colour theme: a serialisable equivalent of [`ThemePreference`].
+/// The colour theme.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ThemeChoice {
@@ -30,26 +29,6 @@ pub enum ThemeChoice {
     System,
     Dark,
     Light,
-}
-
-impl From<ThemeChoice> for ThemePreference {
-    fn from(choice: ThemeChoice) -> Self {
-        match choice {
-            ThemeChoice::System => ThemePreference::System,
-            ThemeChoice::Dark => ThemePreference::Dark,
-            ThemeChoice::Light => ThemePreference::Light,
-        }
-    }
-}
-
-impl From<ThemePreference> for ThemeChoice {
-    fn from(preference: ThemePreference) -> Self {
-        match preference {
-            ThemePreference::System => ThemeChoice::System,
-            ThemePreference::Dark => ThemeChoice::Dark,
-            ThemePreference::Light => ThemeChoice::Light,
-        }
-    }
 }
 
 /// The user's preferences.

@@ -4,8 +4,8 @@ use eframe::egui::{Align2, Pos2, Rect, Shape, Stroke, Vec2, pos2, vec2};
 use sim::whiteboard::{DiagramItem, ItemStyle};
 
 use super::routes::{self, Route};
+use crate::geometry::nearest_point;
 use crate::whiteboard::diagram_painter::{self, DiagramPainter, LABEL_LINE_HEIGHT};
-use crate::within::nearest_point;
 
 const LABEL_HEIGHT: f32 = LABEL_LINE_HEIGHT - 1.0;
 /// The fractions of an edge at which its label may go, best first.

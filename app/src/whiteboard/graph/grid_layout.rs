@@ -4,6 +4,7 @@ use eframe::egui::{Rect, Vec2, pos2, vec2};
 use sim::whiteboard::{Graph, GraphCard, GraphLayout};
 
 use super::{cards, edges, routes};
+use crate::geometry::up_to;
 use crate::whiteboard::DiagramSizeHint;
 use crate::whiteboard::diagram_painter::{DiagramPainter, LABEL_LINE_HEIGHT};
 use crate::within::Within;
@@ -245,7 +246,7 @@ impl GridLayout {
     fn spread(&mut self, room: Vec2, is_figure: bool, has_edges: bool) {
         let counts = vec2(self.column_widths.len() as f32, self.row_heights.len() as f32);
         if is_figure {
-            let growth = ((room - self.size()) / counts / vec2(5.0, 3.0)).within(Vec2::ZERO, MAX_CARD_GROWTH);
+            let growth = up_to((room - self.size()) / counts / vec2(5.0, 3.0), MAX_CARD_GROWTH);
             self.column_widths.iter_mut().for_each(|width| *width += growth.x);
             self.row_heights.iter_mut().for_each(|height| *height += growth.y);
             self.added_height = growth.y;
@@ -257,7 +258,7 @@ impl GridLayout {
             extra = extra.max(FIGURE_PITCH - pitch);
         }
         let gaps = (counts - Vec2::splat(1.0)).max(Vec2::splat(1.0));
-        self.gap += ((room - self.size()) / gaps).within(Vec2::ZERO, extra);
+        self.gap += up_to((room - self.size()) / gaps, extra);
     }
 
     /// Each card's rectangle within `rect`, or `None` if its column is left out. A figure is centred.

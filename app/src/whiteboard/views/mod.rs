@@ -37,12 +37,12 @@ use sim::view::{StatePanel, StatePanelBody};
 
 use crate::action::{Selection, UiAction};
 use crate::canvas::labels::LabelCache;
+use crate::geometry::up_to;
 use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{self, spacing};
 pub(crate) use crate::widgets::view_tabs::ViewTabs;
 use crate::widgets::view_tabs::tab_title;
 pub use crate::widgets::view_tabs::{HEADER_HEIGHT, header_height};
-use crate::within::Within;
 use cells::LogGridView;
 use hit_targets::{ElementInteractionState, HoverableElement};
 
@@ -241,7 +241,7 @@ impl LabViewPanel {
             });
         }
         let before = self.scroll_offset;
-        self.scroll_offset = self.scroll_offset.within(Vec2::ZERO, max_scroll.max(Vec2::ZERO));
+        self.scroll_offset = up_to(self.scroll_offset, max_scroll);
         if before != self.scroll_offset || response.dragged() {
             ui.ctx().request_repaint();
         }

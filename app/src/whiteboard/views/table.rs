@@ -13,6 +13,7 @@ use sim::view::{Emphasis, Table, TableEntry, TableRow};
 use super::hit_targets::{HoverableElement, LabViewElement};
 use crate::action::Selection;
 use crate::canvas::labels::LabelStyle;
+use crate::geometry::up_to;
 use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{TextSize, blend_colours, spacing};
 use crate::within::Within;
@@ -125,8 +126,10 @@ impl<'a> TableLayout<'a> {
             (left_x - COLUMN_GAP - entries_area.width()).max(0.0),
             (rows * row_height - entries_area.height()).max(0.0),
         );
-        let scroll_offset = vec2(scroll_offset.x, (scroll_offset.y / row_height).round() * row_height)
-            .within(Vec2::ZERO, max_scroll_offset);
+        let scroll_offset = up_to(
+            vec2(scroll_offset.x, (scroll_offset.y / row_height).round() * row_height),
+            max_scroll_offset,
+        );
         Self {
             table,
             entries_area,

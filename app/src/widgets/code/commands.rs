@@ -6,7 +6,7 @@ use eframe::egui::{Button, Context, Id, Key, KeyboardShortcut, Modifiers, Respon
 use sim::lab::code::Language;
 
 use super::cursor::{select, selection};
-use crate::command::format_shortcut;
+use crate::shortcuts::format_shortcut;
 
 const TOGGLE_COMMENT: KeyboardShortcut = KeyboardShortcut::new(Modifiers::COMMAND, Key::Slash);
 const FIND: KeyboardShortcut = KeyboardShortcut::new(Modifiers::COMMAND, Key::F);

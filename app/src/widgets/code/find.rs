@@ -5,7 +5,7 @@ use std::ops::Range;
 use eframe::egui::{Context, Id, Key, Ui, accesskit, vec2};
 
 use super::cursor::{select, selection};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 

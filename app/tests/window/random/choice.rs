@@ -105,7 +105,9 @@ impl Chooser {
                 }
                 68..70 if has_editor => Some(Action::OpenClassmatesLink(self.next_note())),
                 70..75 => {
-                    let with_keys = Command::ALL.iter().filter(|command| !command.entry().keys.is_empty());
+                    let with_keys = Command::ALL
+                        .iter()
+                        .filter(|command| potholes::shortcuts::shortcuts(**command).next().is_some());
                     self.pick(with_keys.copied()).map(Action::Shortcut)
                 }
                 75..79 => self.pick([Command::Undo, Command::Undo, Command::Redo]).map(Action::Shortcut),

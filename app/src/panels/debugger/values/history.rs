@@ -8,7 +8,7 @@ use eframe::egui::{
 use run::debug::{self, Cause, Change, History, Key, Location, Root, Subject};
 
 use crate::action::{CodeAction, DebugAction, ValuesAction};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::panels::debugger::wording::line_label;
 use crate::state::State;
 use crate::state::debugger::values::history::{Topic, ValueHistory};

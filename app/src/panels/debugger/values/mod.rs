@@ -9,7 +9,7 @@ use eframe::egui::{Align, Key, Label, Layout, ScrollArea, Ui};
 use run::debug::WatchError;
 
 use crate::action::{UiAction, ValuesAction, ValuesTab};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::state::State;
 use crate::theme::{self, spacing};
 use crate::widgets;

@@ -13,7 +13,7 @@ use sim::trace::timeline_data::Value;
 use sim::{ActorId, EventId, Time};
 
 use crate::action::DebugAction;
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::panels::debugger::wording::line_label;
 use crate::state::State;
 use crate::theme::{self, TextSize, spacing};

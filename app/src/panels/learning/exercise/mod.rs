@@ -18,7 +18,8 @@ use lessons::exercise::{Exercise, Mistake, answer, node_name};
 use super::prose::ProseStyle;
 use crate::action::{ActionQueue, InternalAction, StudyAction};
 use crate::state::learning::study::{Attempt, ShownExercise, Status};
-use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::theme::{self, FontWeight, TextSize, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 use board::{Item, Marks};
 

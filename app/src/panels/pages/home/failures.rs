@@ -5,9 +5,11 @@ use eframe::egui::{Id, Rect, Ui, UiBuilder, Vec2, pos2, vec2};
 use super::thumbnail::{ThumbnailCache, ThumbnailSubject};
 use super::{show_introduction, tile};
 use crate::action::UiAction;
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::state::pages::gallery::{self, FailureSymptom, GalleryEntry};
-use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::theme::{self, FontWeight, TextSize, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::{self, layout_limited_lines};
 
 const MIN_CARD_WIDTH: f32 = 300.0;

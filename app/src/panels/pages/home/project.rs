@@ -11,7 +11,8 @@ use crate::panels::pages::progress_file;
 use crate::state::State;
 use crate::state::problems::project::{PROJECT_SUMMARY, StageProgress, open_stage_action};
 use crate::state::storage::saved_state::SavedState;
-use crate::theme::{self, FontWeight, TextSize, Verdict, spacing};
+use crate::theme::{self, FontWeight, TextSize, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::{self, layout_limited_lines};
 
 const MIN_CARD_WIDTH: f32 = 256.0;

@@ -9,7 +9,8 @@ use eframe::egui::{
 
 use super::flow_layout;
 use super::thumbnail::{ThumbnailCache, ThumbnailSubject};
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::theme::{self, FontWeight, TextSize, spacing};
 use crate::widgets::{self, layout_limited_lines, paint_focus_ring};
 

@@ -11,7 +11,8 @@ use crate::number_format::format_number;
 use crate::plot::chart::{Badges, Chart, ChartAxis, Series, SeriesInterpolation};
 use crate::state::problems::attempt::Attempt;
 use crate::state::problems::investigation::Investigation;
-use crate::theme::{self, Verdict, spacing};
+use crate::theme::{self, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 
 /// A page fits in a laptop's window, so that turning it skips no unseen lines.

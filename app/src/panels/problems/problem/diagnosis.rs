@@ -6,7 +6,8 @@ use lessons::assignment::format::incident::{DiagnosisVerdict, Incident};
 use super::{announce, show_step_heading};
 use crate::action::ProblemAction;
 use crate::state::problems::investigation::Investigation;
-use crate::theme::{self, Verdict, spacing};
+use crate::theme::{self, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 
 pub(super) fn show_form(

@@ -16,7 +16,7 @@ use sim::{Lab, RunPosition};
 
 use super::{linked_work, practice, submission};
 use crate::action::{ActionQueue, AppPage, ProblemAction, ProblemView, UiAction};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::panels::top_bar;
 use crate::panels::workbench::settings::SettingsPanel;
 use crate::state::problems::assignment::ActiveAssignment;
@@ -24,7 +24,8 @@ use crate::state::problems::attempt::Attempt;
 use crate::state::problems::investigation::Investigation;
 use crate::state::storage::saved_state::SavedState;
 use crate::text_format::bind_units;
-use crate::theme::{self, Verdict, spacing};
+use crate::theme::{self, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 use console::{Console, ConsoleTab};
 

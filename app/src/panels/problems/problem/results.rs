@@ -10,7 +10,8 @@ use super::{show_step_heading, with_setting_titles};
 use crate::action::ProblemAction;
 use crate::state::problems::attempt::Attempt;
 use crate::text_format::bind_units;
-use crate::theme::{self, Verdict, spacing};
+use crate::theme::{self, spacing};
+use crate::verdict::Verdict;
 use crate::widgets;
 
 /// Aligns a requirement's details with its text, after the verdict's icon.

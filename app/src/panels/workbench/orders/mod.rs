@@ -12,12 +12,13 @@ use run::search::order_check::{OrderCheck, Report, Status};
 
 use crate::action::UiAction;
 use crate::action::orders::{OrderAction, TITLE};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::number_format::format_grouped_digits;
 use crate::panels::failures::tested_program;
 use crate::state::State;
 use crate::text_format::{capitalize_first, format_count_with_noun};
-use crate::theme::{self, Verdict, spacing};
+use crate::theme::{self, spacing};
+use crate::verdict::Verdict;
 use crate::widgets::{self, Button};
 use scope::ScopeForm;
 

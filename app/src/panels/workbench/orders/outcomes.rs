@@ -4,7 +4,8 @@ use eframe::egui::{Color32, CursorIcon, Rect, Role, Sense, Stroke, Ui, pos2, vec
 use run::search::order_check::{ListedOutcome, OrderCheck};
 
 use crate::action::orders::OrderAction;
-use crate::icons::{self, Icon};
+use crate::icon::Icon;
+use crate::icons;
 use crate::state::State;
 use crate::text_format::format_count_with_noun;
 use crate::theme::{self, FontWeight, TextSize, spacing};

@@ -5,7 +5,7 @@ use run::Playback;
 use run::search::every_order::{self, Allowance, Scope};
 use sim::{ActorId, Command};
 
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::state::State;
 use crate::text_format::capitalize_first;
 use crate::theme::{self, FontWeight, TextSize, spacing};

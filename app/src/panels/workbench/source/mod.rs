@@ -15,7 +15,7 @@ use sim::lab::Pothole;
 use sim::rules::{Rule, RuleFiring, SourceFile};
 
 use crate::downloads::{LoadState, sources};
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::theme::{self, spacing};
 use crate::widgets::{self, Button};
 use crate::within::Within;

@@ -11,7 +11,7 @@ use super::*;
 use crate::action::{BREAK_IT, UiAction};
 use crate::state::problems::test_suite::TestStatus;
 use crate::state::storage::saved_state::SavedState;
-use crate::theme::Verdict;
+use crate::verdict::Verdict;
 
 const ASSIGNMENT: &str = include_str!("../../../../tests/scripts/two-files.md");
 const ECHOES: usize = 0;

@@ -3,7 +3,7 @@
 use eframe::egui::{Color32, Pos2, Rect, Vec2, pos2, vec2};
 use sim::lab::roster::ActorIcon;
 
-use crate::icons::Icon;
+use crate::icon::Icon;
 use crate::theme::Palette;
 
 /// The size of the area in which a drawing's coordinates lie.
