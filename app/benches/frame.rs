@@ -3,25 +3,27 @@
 //! The targets for a whole 1280 by 800 frame are 1 ms for 9 nodes with 200 messages, 2 ms for 100 nodes with 2,000 messages, and
 //! 4 ms for a timeline of 100,000 arrows.
 
+#[path = "../drawing/tests/support/mod.rs"]
 mod support;
 
 use std::cell::{Cell, RefCell};
 
+use actions::Selection;
 use divan::Bencher;
+use drawing::canvas::{self, Canvas};
+use drawing::plot::time_series::{self, TimeSeriesPanel};
+use drawing::theme;
+use drawing::timeline::axis::AxisSpacing;
+use drawing::timeline::{self, Timeline};
+use drawing::whiteboard::views as strip;
+use drawing::whiteboard::views::LabViewPanel;
 use eframe::egui::{CentralPanel, ClippedPrimitive, Context, Frame, Pos2, RawInput, Rect, Ui, vec2};
-use potholes::action::Selection;
-use potholes::canvas::{self, Canvas};
-use potholes::plot::time_series::{self, TimeSeriesPanel};
-use potholes::shell::App;
-use potholes::state::State;
-use potholes::state::learning::lesson::ActiveLesson;
-use potholes::state::storage::saved_state::SavedState;
-use potholes::theme;
-use potholes::timeline::{self, Timeline, axis::AxisSpacing};
-use potholes::whiteboard::views as strip;
-use potholes::whiteboard::views::LabViewPanel;
 use run::{Playback, Run};
 use sim::{RunPosition, Time};
+use state::State;
+use state::learning::lesson::ActiveLesson;
+use state::storage::saved_state::SavedState;
+use window::App;
 
 fn main() {
     // egui allocates and frees megabytes of vertices per frame. Freeing one large block makes the allocator keep such memory.

@@ -9,13 +9,13 @@
 
 use std::{env, error::Error, fs, path::PathBuf};
 
+use actions::icon::Icon;
+use actions::verdict::Verdict;
+use drawing::icons;
+use drawing::raster::{ScreenshotOptions, encode_png, take_screenshot};
+use drawing::theme::{self, FontWeight, NodeRole, TextSize, spacing};
+use drawing::widgets as w;
 use eframe::egui::{self, Theme, Ui, Vec2, vec2};
-use potholes::icon::Icon;
-use potholes::icons;
-use potholes::raster::{ScreenshotOptions, encode_png, take_screenshot};
-use potholes::theme::{self, FontWeight, NodeRole, TextSize, spacing};
-use potholes::verdict::Verdict;
-use potholes::widgets as w;
 
 fn main() -> Result<(), Box<dyn Error>> {
     let folder = PathBuf::from(env::args().nth(1).unwrap_or_else(|| ".".to_owned()));

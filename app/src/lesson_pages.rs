@@ -5,6 +5,7 @@ mod illustration;
 
 use std::fmt::Write;
 
+use actions::{LessonAction, UiAction};
 use lessons::condition::ConditionEventWindow;
 use lessons::format::notes::Note;
 use lessons::format::prose::{Paragraph, RenderedProseSpan};
@@ -12,12 +13,10 @@ use lessons::scene::{MarkedPhrase, Passage};
 use lessons::{Lesson, StepPhase};
 use run::format::export::escape_markup;
 use run::{Playback, Run};
-
-use crate::action::{LessonAction, UiAction};
-use crate::shell::App;
-use crate::state::State;
-use crate::state::learning::lesson::ActiveLesson;
-use crate::state::storage::saved_state::SavedState;
+use state::State;
+use state::learning::lesson::ActiveLesson;
+use state::storage::saved_state::SavedState;
+use window::App;
 
 /// The name of the page that lists all lessons.
 pub const INDEX_FILE: &str = "lessons.html";
@@ -97,7 +96,7 @@ pub fn index_page(all: &[&Lesson]) -> PageFile {
         let _ = writeln!(
             body,
             "<h2>{}</h2>\n<ol>",
-            escape_markup(&crate::state::pages::home::learning_path_title(path))
+            escape_markup(&state::pages::home::learning_path_title(path))
         );
         let mut on_path: Vec<_> = all.iter().filter(|lesson| lesson.path == path).collect();
         on_path.sort_by_key(|lesson| lesson.number);
@@ -259,7 +258,7 @@ fn ending(lesson: &Lesson) -> String {
         let _ = writeln!(html, "<h2>Takeaway</h2>\n<p>{}</p>", escape_markup(&lesson.say));
     }
     if !lesson.source.is_empty() {
-        let pieces = crate::text_format::split_at_addresses(&lesson.source).into_iter().map(escape_markup);
+        let pieces = actions::text_format::split_at_addresses(&lesson.source).into_iter().map(escape_markup);
         let linked = pieces.map(|piece| {
             if piece.starts_with("https://") { format!("<a href=\"{piece}\">{piece}</a>") } else { piece }
         });

@@ -3,6 +3,7 @@
 #[path = "../../lessons/tests/support/repairs.rs"]
 mod repairs;
 
+use actions::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use lessons::assignment::format::includes;
 use lessons::assignment::format::practice::{built_in_problems, built_in_text};
 use lessons::assignment::format::scenarios::Requirement;
@@ -11,15 +12,14 @@ use lessons::assignment::judge::Judge;
 use lessons::assignment::judge::task::Task;
 use lessons::library::project::{STAGES, Stage};
 use lessons::{Assignment, Lesson, LessonSession, StepPhase};
-use potholes::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
-use potholes::state::State;
-use potholes::state::learning::lesson::ActiveLesson;
-use potholes::state::storage::saved_state::SavedState;
 use run::search::failure_search::SearchBudget;
 use run::{Playback, Run};
 use serde_json::Value;
 use sim::RunPosition;
 use sim::lab::code::files;
+use state::State;
+use state::learning::lesson::ActiveLesson;
+use state::storage::saved_state::SavedState;
 use testkit::sample_unless_deep;
 
 use crate::support::{Folder, say_if};
@@ -163,7 +163,7 @@ fn callers_agree_on_each_stages_starter_and_solution() {
 
 #[test]
 fn callers_agree_on_the_points_of_named_tests() {
-    let text = include_str!("scripts/two-files.md");
+    let text = include_str!("../state/src/problems/testing/two-files.md");
     let starter = Assignment::parse("task.md", text).unwrap().given.unwrap().run;
     let forgetful = program_of(&starter).replace("pass\n", "reply(r, {'echo': r['echo']})\n");
     assert_eq!(agreed_mark(text, &forgetful, "forgetful"), Mark { is_passed: false, points: 3.0 });

@@ -1,12 +1,12 @@
 //! Links that mail and chat programs have mangled, and truncated runs, in the CLI and in the GUI.
 
 use potholes::cli::{EXIT_INVALID_REQUEST, EXIT_OK};
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
 use run::format::pasted_link::{self, ExtractLinkError};
 use run::{Playback, Run};
 use serde_json::Value;
 use sim::RunPosition;
+use state::State;
+use state::storage::saved_state::SavedState;
 
 use crate::support::{Folder, say_if};
 

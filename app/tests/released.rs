@@ -6,10 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
 use run::Run;
 use serde_json::Value;
+use state::State;
+use state::storage::saved_state::SavedState;
 
 use crate::support::{Folder, Said, say_if};
 

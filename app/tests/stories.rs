@@ -1,15 +1,15 @@
 //! The window and the command line tell the same story.
 
-use potholes::state::State;
-use potholes::state::failures::headline::VerdictHeadline;
-use potholes::state::pages::gallery::all_gallery_failures;
-use potholes::verdict::Verdict;
+use actions::verdict::Verdict;
 use run::Playback;
 use run::pictures::diagram::MessageDiagram;
 use run::pictures::scene::{FigureContent, Target};
 use run::story::Story;
 use serde_json::Value;
 use sim::RunPosition;
+use state::State;
+use state::failures::headline::VerdictHeadline;
+use state::pages::gallery::all_gallery_failures;
 
 use crate::support::{Folder, sample_labs, say_if};
 
@@ -111,7 +111,7 @@ fn the_marks_of_a_run_with_random_faults_are_events_of_that_run() {
 
 #[test]
 fn a_storys_conclusions_use_the_letters_of_its_marks_only_beside_its_scene() {
-    let run = run::Run::parse(include_str!("../gallery/paid-twice.txt"), catalog::LABS).unwrap().run;
+    let run = run::Run::parse(include_str!("../state/gallery/paid-twice.txt"), catalog::LABS).unwrap().run;
     let (_, story) = tell(run).unwrap();
     let number = story.mechanism.as_ref().unwrap().step.unwrap();
     let letter = story.scene().unwrap().marks[number - 1].letter();
@@ -121,7 +121,8 @@ fn a_storys_conclusions_use_the_letters_of_its_marks_only_beside_its_scene() {
 
 #[test]
 fn a_story_that_is_not_about_messages_has_no_scene() {
-    let run = run::Run::parse(include_str!("../gallery/everything-moves.txt"), catalog::LABS).unwrap().run;
+    let run =
+        run::Run::parse(include_str!("../state/gallery/everything-moves.txt"), catalog::LABS).unwrap().run;
     let (_, story) = tell(run).unwrap();
     assert!(!story.steps.is_empty() && story.scene().is_none());
 }

@@ -1,7 +1,5 @@
 //! Compares every Cargo.toml in the workspace with the dependency table in ARCHITECTURE.md. Dev-dependencies are exempt.
 
-mod modules;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
@@ -171,6 +169,14 @@ fn crate_dependencies_follow_architecture() {
     assert!(table.len() >= 9, "the table of ARCHITECTURE.md was not found, or has only {} rows", table.len());
     let wrong = dependency_violations(&workspace.internal_dependencies(), &table);
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn only_the_crates_that_paint_or_open_a_window_use_egui() {
+    let members = Workspace::read().member_folders_and_manifests.into_iter();
+    let painters = members.filter(|(_, manifest)| dependencies(manifest).any(|(name, _)| name == "eframe"));
+    let folders: BTreeSet<String> = painters.map(|(folder, _)| folder).collect();
+    assert_eq!(folders, ["app", "app/drawing", "app/window", "web"].map(str::to_owned).into());
 }
 
 #[test]

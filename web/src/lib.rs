@@ -12,7 +12,7 @@
 //! - `index.html`: the canvas, a progress bar and the error messages. The theme is applied before the first paint.
 //! - `page.js`: loads the app, reports missing WebGL or WebAssembly support, shows a crash with a link that reopens the run, and
 //!   provides `window.potholes`. After the first screen, it downloads `reading.txt`, which holds the lessons, rule cards and
-//!   other text that is left out of the program (`potholes::downloads`), and `labs.wasm`, which runs every lab except the first. It
+//!   other text that is left out of the program (`state::downloads`), and `labs.wasm`, which runs every lab except the first. It
 //!   downloads a lab's Rust code, `source-LAB.txt`, when the user asks to see it.
 //! - `search-worker.js`: runs jobs of the search for failures, in one web worker per core.
 //! - `sw.js`: caches the files, so that the page works offline once loaded. The cache is named after the content's hash, and a

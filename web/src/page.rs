@@ -10,8 +10,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use eframe::{WebRunner, egui};
-use potholes::downloads::{self, LoadState};
 use serde_json::json;
+use state::downloads::{self, LoadState};
 use wasm_bindgen::prelude::*;
 use web_sys::HtmlCanvasElement;
 
@@ -100,10 +100,10 @@ pub fn run_json(request: &str) -> String {
     workbench::simulate_json_request(request)
 }
 
-/// See [`potholes::background::offer_search_workers`].
+/// See [`state::background::offer_search_workers`].
 #[wasm_bindgen]
 pub fn offer_search_workers(count: usize, start: js_sys::Function) {
-    potholes::background::offer_search_workers(count, start);
+    state::background::offer_search_workers(count, start);
 }
 
 /// In a web worker, handles one message from the page's search, and returns the response if it needs one.
@@ -231,7 +231,7 @@ pub fn persistent_storage_refused() {
 /// that is not available yet.
 #[wasm_bindgen]
 pub fn start_needs_reading(link: &str) -> bool {
-    potholes::files::hosted::must_await_lesson_download(link)
+    window::files::hosted::must_await_lesson_download(link)
 }
 
 /// Whether the page should now download the file of lessons and other texts. True until the first attempt has finished, and again

@@ -3,11 +3,11 @@
 use crate::shell::Workbench;
 
 /// The app that runs in the page.
-pub type PotholesApp = potholes::App;
+pub type PotholesApp = window::App;
 
 /// Creates the app. `link` is the URL fragment that the page was opened with, if any.
 pub fn create_app(cc: &eframe::CreationContext<'_>, link: Option<&str>) -> PotholesApp {
-    potholes::App::new(cc, link)
+    window::App::new(cc, link)
 }
 
 /// Simulates the run that the JSON `request` describes, without showing it in the app. Returns the result, or an error, as JSON.
@@ -15,13 +15,13 @@ pub fn simulate_json_request(request: &str) -> String {
     run::run_json_request(request, catalog::labs())
 }
 
-impl Workbench for potholes::App {
+impl Workbench for window::App {
     fn link(&self) -> String {
-        potholes::App::link_to_current_run(self)
+        window::App::link_to_current_run(self)
     }
 
     fn state_json(&self) -> String {
-        potholes::App::state_json(self)
+        window::App::state_json(self)
     }
 
     fn address(&mut self) -> Option<String> {

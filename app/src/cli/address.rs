@@ -4,9 +4,8 @@ use std::path::Path;
 
 use console::{CliError, truncate_for_error_message};
 use run::Run;
-
-use crate::state::State;
-use crate::state::links::link_params::ParsedLinkParams;
+use state::State;
+use state::links::link_params::ParsedLinkParams;
 
 /// What such a link opens.
 pub(super) enum Address {

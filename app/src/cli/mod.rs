@@ -22,6 +22,7 @@
 //! | `manual` | the manual pages |
 
 mod address;
+mod desktop;
 pub(crate) mod entry;
 mod manual;
 mod overwrite;
@@ -30,10 +31,9 @@ pub(crate) mod runs;
 pub(crate) mod teaching;
 #[cfg(windows)]
 mod win32;
-mod window;
 mod wording;
 
-pub use window::LaunchTarget;
+pub use desktop::LaunchTarget;
 
 use std::ffi::OsString;
 use std::io::{self, IsTerminal, Write};
@@ -100,7 +100,7 @@ fn run_process() -> ExitCode {
         out: &mut out,
         err: &mut err,
         watched,
-        window: &window::open_native_window,
+        window: &desktop::open_native_window,
         interrupted: &interrupt_flag,
     };
     ExitCode::from(run_with_environment(std::env::args_os(), &mut environment))
@@ -165,7 +165,7 @@ pub fn run_with_environment(
             (Some(folder), ..) => teaching::handout::write_ready_assignments(&folder, &mut out),
             (.., Some((path, student))) => teaching::handout::print_variant(path, student, &mut out),
             (_, Some(args), _) => programs::adapt::run_adapt_command(&args, &mut out),
-            _ => window::run_window_command(
+            _ => desktop::run_window_command(
                 cli.file.or(cli.open).as_deref(),
                 &cli.program,
                 environment.window,

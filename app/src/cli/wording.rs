@@ -4,12 +4,11 @@ use std::path::Path;
 
 use ::run::report::OperationCounts;
 use ::run::verdict::guarantees;
+use actions::number_format::format_number;
 use serde_json::Value;
 use sim::Lab;
 use sim::kit::{capitalized, join_as_prose_list, plural_form, pluralize};
 use sim::names::{Name, NameKind};
-
-use crate::number_format::format_number;
 
 /// The verdict that the command line prints when every guarantee that is expected to hold does hold.
 pub(super) const NO_VIOLATION_MESSAGE: &str = "No guarantee is violated.";

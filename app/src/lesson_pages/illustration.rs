@@ -1,12 +1,12 @@
 //! Draws a finished step for its lesson's page.
 
+use drawing::raster::{self, ImageFormat, ScreenshotOptions, TextAlternative};
 use eframe::egui::{Theme, Vec2, vec2};
 use run::format::export::escape_markup;
+use window::files::export::describe_scene;
+use window::shell::{App, SCREENSHOT_SETTLE_FRAMES};
 
 use super::PageFile;
-use crate::files::export::describe_scene;
-use crate::raster::{self, ImageFormat, ScreenshotOptions, TextAlternative};
-use crate::shell::{App, SCREENSHOT_SETTLE_FRAMES};
 
 /// The size in points of a scene with one figure and with two, in a wide window and on a phone.
 const WIDE_SIZES: [Vec2; 2] = [vec2(900.0, 480.0), vec2(900.0, 700.0)];

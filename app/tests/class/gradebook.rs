@@ -4,8 +4,8 @@ use std::io::Write;
 
 use lessons::Assignment;
 use lessons::assignment::format::variants::personalize;
-use potholes::state::problems::assignment::assignment_link_params;
 use sim::RunPosition;
+use state::problems::assignment::assignment_link_params;
 
 use crate::support::{Folder, Said, say_if};
 

@@ -167,7 +167,8 @@ fn a_runs_violation_is_found_in_its_history_in_all_three_formats() {
     let folder = Folder::new();
     for id in ["stale-leader", "write-skew", "forgotten-write", "causal-reverse"] {
         for name in ["h.jsonl", "h.edn", "h.json"] {
-            let (run, file) = (format!("{}/gallery/{id}.txt", env!("CARGO_MANIFEST_DIR")), folder.file(name));
+            let (run, file) =
+                (format!("{}/state/gallery/{id}.txt", env!("CARGO_MANIFEST_DIR")), folder.file(name));
             let ran = say(&["replay", &run, "--history", &file]);
             assert_eq!(say(&["check", &file]).code, ran.code, "{id}, {name}: {}", ran.err);
         }

@@ -45,7 +45,7 @@ fn a_picture_applies_a_links_view_and_can_hide_its_captions() {
 #[test]
 fn a_storys_scene_is_saved_without_the_window() {
     let folder = Folder::new();
-    let run = concat!(env!("CARGO_MANIFEST_DIR"), "/gallery/paid-twice.txt");
+    let run = concat!(env!("CARGO_MANIFEST_DIR"), "/state/gallery/paid-twice.txt");
     let save = |name: &str, options: &[&str]| {
         let file = folder.file(name);
         let said = say(&[&["picture", "--open", run, "--size", "1024x576", "-o", &file], options].concat());

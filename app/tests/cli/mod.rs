@@ -46,8 +46,8 @@ use potholes::cli::{
     CliEnvironment, EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION, LaunchTarget,
     run_with_environment,
 };
-use potholes::state::problems::assignment::assignment_link_params as words_of;
 use serde_json::Value;
+use state::problems::assignment::assignment_link_params as words_of;
 use support::{Folder, Said, say_if, say_to};
 
 fn say(words: &[&str]) -> Said {

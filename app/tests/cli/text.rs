@@ -58,7 +58,7 @@ fn a_check_starts_with_its_verdict_and_gives_titles_in_json() {
 
 #[test]
 fn a_read_of_another_tenants_value_is_not_called_stale() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/gallery/somebody-elses-answer.txt");
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/state/gallery/somebody-elses-answer.txt");
     let text = say(&["run", file]).out;
     assert!(text.lines().nth(1).unwrap().ends_with(": Data leaked to another tenant"), "{text}");
 }

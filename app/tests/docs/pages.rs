@@ -321,7 +321,8 @@ fn the_reference_is_up_to_date() {
 #[test]
 fn the_reference_in_the_window_is_the_manuals() {
     for name in ["python", "rhai"] {
-        let (text, copy) = (page(&format!("web/manual/{name}.md")), format!("app/reference/{name}.txt"));
+        let (text, copy) =
+            (page(&format!("web/manual/{name}.md")), format!("app/window/reference/{name}.txt"));
         if std::env::var_os("UPDATE").is_some() {
             std::fs::write(Path::new(ROOT).join(&copy), &text).unwrap();
         }

@@ -1,9 +1,9 @@
 //! The tour in `web/manual/workbench.md`. With `RECORD=1`, the test also renders its pictures.
 
-use potholes::state::State;
 use run::Run;
 use run::playback::DEFAULT_MAX_EVENTS;
 use sim::{RunPosition, Time};
+use state::State;
 
 use crate::support::say_if;
 

@@ -1,13 +1,13 @@
 //! Two runs side by side.
 
 use super::{DESK, PHONE, harness, lab, snapshot, until};
+use actions::{ComparisonAction, ComparisonVariation, SidePanelTab, UiAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Theme};
 use egui_kittest::kittest::Queryable;
-use potholes::action::{ComparisonAction, ComparisonVariation, SidePanelTab, UiAction};
-use potholes::state::State;
 use sim::view::ActorStatus;
 use sim::{ActorId, RunPosition, Time};
+use state::State;
 
 #[test]
 fn a_compared_lab_gets_the_same_faults() {

@@ -5,17 +5,17 @@ mod fixes;
 mod results;
 
 use super::{DESK, PHONE, harness, lab, snapshot, until};
+use actions::{SidePanelTab, UiAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Theme};
 use egui_kittest::kittest::Queryable;
-use potholes::action::{SidePanelTab, UiAction};
-use potholes::state::failures::search::ViolationSearch;
 use sim::RunPosition;
+use state::failures::search::ViolationSearch;
 
-type Window = egui_kittest::Harness<'static, potholes::App>;
+type Window = egui_kittest::Harness<'static, window::App>;
 
 /// A desktop window whose searches are short.
-fn open(mut state: potholes::state::State) -> Window {
+fn open(mut state: state::State) -> Window {
     state.search.limit_events(testkit::pick_by_test_depth(100_000, 1_000_000));
     let mut window = harness(DESK, state);
     window.run_steps(3);
@@ -77,7 +77,7 @@ fn a_shortcut_opens_the_search_and_its_result_is_shown_at_the_violation() {
         state.search.latest_search().and_then(ViolationSearch::smallest_failing_run).expect("it is found");
     assert_eq!(state.playback.run(), found);
     assert_eq!(state.playback.shown_moment(), RunPosition::end_of(broken.at));
-    assert_eq!(state.verdict_headline().verdict, potholes::verdict::Verdict::Violated);
+    assert_eq!(state.verdict_headline().verdict, actions::verdict::Verdict::Violated);
     assert!(state.verdict_headline().words.starts_with(headline), "{}", state.verdict_headline().words);
     window.get_by_label("Not linearizable");
     window.get_by_role_and_label(Role::Button, "Replay the failure");

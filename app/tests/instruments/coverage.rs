@@ -1,10 +1,10 @@
 //! A passed test names the lines that never ran, and the editor marks them until the next edit.
 
+use actions::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use eframe::egui::Role;
 use egui_kittest::kittest::Queryable;
-use potholes::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
+use state::State;
+use state::storage::saved_state::SavedState;
 
 use super::{DESK, PHONE, harness, until};
 

@@ -1,15 +1,15 @@
 //! What a student types in a challenge is never lost.
 
 use super::{DESK, harness};
+use actions::{AppPage, LessonAction, SidePanelTab, UiAction};
 use eframe::egui::{Key, Modifiers};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
 use lessons::Assignment;
 use lessons::assignment::format::variants::personalize;
-use potholes::App;
-use potholes::action::{AppPage, LessonAction, SidePanelTab, UiAction};
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
+use state::State;
+use state::storage::saved_state::SavedState;
+use window::App;
 
 const UNFINISHED: &str = "class Node:\n    def request(self, r):\n        reply(r, {'ec";
 const FINISHED: &str = "class Node:\n    def request(self, r):\n        reply(r, {'echo': r['echo']})";

@@ -1,16 +1,16 @@
 //! The program editor: typing, its place in the window, its printed output, the reference and the lines that ran.
 
 use super::{DESK, PHONE, harness, lab};
+use actions::command::Command;
+use actions::{LessonAction, RunEdit, Selection, SidePanelTab, UiAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers, PointerButton, Pos2, Rect, Vec2, pos2, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
-use potholes::App;
-use potholes::action::{LessonAction, RunEdit, Selection, SidePanelTab, UiAction};
-use potholes::command::Command;
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
 use sim::{ActorId, RunPosition, Time};
+use state::State;
+use state::storage::saved_state::SavedState;
+use window::App;
 
 type Window = Harness<'static, App>;
 

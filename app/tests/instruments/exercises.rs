@@ -1,14 +1,14 @@
 //! A lesson's exercises, notes and proofs in the window.
 
+use actions::{LessonAction, UiAction};
 use eframe::egui::{Key, Theme};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
 use lessons::exercise::{Exercise, Kind, answer};
 use lessons::{Lesson, StepPhase};
-use potholes::App;
-use potholes::action::{LessonAction, UiAction};
-use potholes::state::State;
-use potholes::state::learning::lesson::ActiveLesson;
+use state::State;
+use state::learning::lesson::ActiveLesson;
+use window::App;
 
 use super::{DESK, PHONE, harness, lab};
 
@@ -120,7 +120,7 @@ fn shortcuts_leave_the_hidden_run_alone() {
 
 #[test]
 fn search_finds_a_proof() {
-    use potholes::state::palette_search::{SearchIndex, all_entries};
+    use state::palette_search::{SearchIndex, all_entries};
     let state = lab("raft", 1, &[]);
     let found = SearchIndex::new(&state, all_entries(&state)).search(&state, "election safety proof");
     assert_eq!(found[0].label, "Proof: Election Safety");

@@ -1,15 +1,15 @@
 //! Programs of several files in the editor: tabs, definitions, and the file and line of errors and steps.
 
+use actions::{RunEdit, SidePanelTab, UiAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers, PointerButton, Pos2, Rect, Vec2, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
-use potholes::App;
-use potholes::action::{RunEdit, SidePanelTab, UiAction};
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
 use sim::lab::code::files::{self, ProgramFile};
 use sim::{RunPosition, Time};
+use state::State;
+use state::storage::saved_state::SavedState;
+use window::App;
 
 use super::{DESK, PHONE, harness, lab};
 

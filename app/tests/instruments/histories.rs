@@ -5,8 +5,8 @@ use check::names::Guarantee;
 use eframe::egui::accesskit::Role;
 use eframe::egui::{DroppedFile, Key, Theme};
 use egui_kittest::kittest::Queryable;
-use potholes::state::State;
 use sim::{RunPosition, Time};
+use state::State;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -91,7 +91,7 @@ fn the_model_map_describes_the_history() {
     window
         .state_mut()
         .state_mut()
-        .apply_action(potholes::action::UiAction::Open(Some(potholes::action::AppPage::ConsistencyModels)));
+        .apply_action(actions::UiAction::Open(Some(actions::AppPage::ConsistencyModels)));
     window.run_steps(3);
     window.run();
     window.get_all_by_label("Linearizability, violated").last().expect("it is listed").click();

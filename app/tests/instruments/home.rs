@@ -1,18 +1,18 @@
 //! The home page and search, used with a pointer, a keyboard and a screen reader.
 
 use super::{DESK, PHONE, harness, lab, snapshot, until};
+use actions::command::Command;
+use actions::{AppPage, UiAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Context, Event, Key, Modifiers, RawInput, Rect, Theme, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
-use potholes::App;
-use potholes::action::{AppPage, UiAction};
-use potholes::command::Command;
-use potholes::state::State;
-use potholes::state::pages::{gallery, home};
-use potholes::state::storage::saved_state::SavedState;
 use sim::view::ActorStatus;
 use sim::{ActorId, RunPosition, Time};
+use state::State;
+use state::pages::{gallery, home};
+use state::storage::saved_state::SavedState;
+use window::App;
 
 /// A returning user who has finished three lessons and left a run in which n2 has crashed.
 fn returns() -> State {
@@ -264,7 +264,7 @@ fn text_typed_right_after_the_shortcut_reaches_the_search() {
         state.playback.jump_to(RunPosition::end_of(Time::millis(1_500)));
         state.apply_action(UiAction::Open(home));
         let context = Context::default();
-        potholes::theme::install_theme(&context);
+        drawing::theme::install_theme(&context);
         let mut app = App::from_state(state);
         (0..3).for_each(|_| frame(&mut app, &context, Vec::new()));
         let mut events = vec![key(Key::K, Modifiers::COMMAND)];

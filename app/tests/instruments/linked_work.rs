@@ -1,14 +1,14 @@
 //! A link shows what it holds, and becomes the learner's work only if they ask.
 
+use actions::{LessonAction, RunEdit, SidePanelTab, UiAction};
 use eframe::egui::Theme;
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
 use lessons::Assignment;
 use lessons::assignment::format::variants::personalize;
-use potholes::App;
-use potholes::action::{LessonAction, RunEdit, SidePanelTab, UiAction};
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
+use state::State;
+use state::storage::saved_state::SavedState;
+use window::App;
 
 use super::drafts::{apply, editor, press, replace_text};
 use super::named_tests::wait_for;

@@ -7,6 +7,7 @@ mod coverage;
 mod drafts;
 mod editor;
 mod exercises;
+mod figures;
 mod files;
 mod histories;
 mod home;
@@ -21,14 +22,14 @@ mod rules;
 mod submitting;
 mod teachers;
 
+use drawing::raster::ScreenshotOptions;
 use eframe::egui::{Color32, Theme, Vec2, vec2};
 use egui_kittest::Harness;
-use potholes::App;
-use potholes::raster::ScreenshotOptions;
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
 use run::{Playback, Run};
 use sim::Time;
+use state::State;
+use state::storage::saved_state::SavedState;
+use window::App;
 
 const DESK: Vec2 = vec2(1280.0, 800.0);
 const PHONE: Vec2 = vec2(390.0, 844.0);
@@ -36,7 +37,7 @@ const PHONE: Vec2 = vec2(390.0, 844.0);
 fn harness(size: Vec2, state: State) -> Harness<'static, App> {
     let mut state = Some(state);
     let build = move |cc: &mut eframe::CreationContext<'_>| {
-        potholes::theme::install_theme(&cc.egui_ctx);
+        drawing::theme::install_theme(&cc.egui_ctx);
         App::from_state(state.take().expect("built once"))
     };
     Harness::builder().with_size(size).with_max_steps(16).build_eframe(build)
@@ -72,8 +73,8 @@ fn until(window: &mut Harness<'_, App>, holds: impl Fn(&State) -> bool) {
 /// `UPDATE_SNAPSHOTS=1 cargo test -p potholes` accepts the new image.
 pub fn snapshot(name: &str, size: Vec2, theme: Theme, state: State) {
     let shot =
-        ScreenshotOptions { size, scale: 1.0, theme, frames: potholes::screenshot::SCREENSHOT_SETTLE_FRAMES };
-    let painted = potholes::screenshot::render_window(state, shot);
+        ScreenshotOptions { size, scale: 1.0, theme, frames: window::screenshot::SCREENSHOT_SETTLE_FRAMES };
+    let painted = window::screenshot::render_window(state, shot);
     let [width, height] = painted.size.map(|side| side as u32);
     let bytes = painted.pixels.iter().flat_map(Color32::to_array).collect();
     let image = image::RgbaImage::from_raw(width, height, bytes).expect("a pixel has four bytes");

@@ -1,16 +1,16 @@
 //! The map of consistency models.
 
 use super::{DESK, PHONE, harness, snapshot};
+use actions::{AppPage, ConsistencyMapAction, UiAction};
 use check::isolation::lattice::Model;
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Theme};
 use egui_kittest::kittest::Queryable;
-use potholes::action::{AppPage, ConsistencyMapAction, UiAction};
-use potholes::state::State;
-use potholes::state::learning::lesson::ActiveLesson;
-use potholes::state::storage::saved_state::SavedState;
 use run::Playback;
 use sim::RunPosition;
+use state::State;
+use state::learning::lesson::ActiveLesson;
+use state::storage::saved_state::SavedState;
 
 /// A run with a lost write, at its end.
 fn broken() -> State {

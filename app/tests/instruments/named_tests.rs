@@ -1,20 +1,20 @@
 //! An assignment's named tests, and the stages of the project. The browser scenario `named-tests` makes the same journey.
 
+use actions::{SidePanelTab, UiAction};
 use eframe::egui::{Key, Modifiers, Role, Theme};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
 use lessons::Assignment;
 use lessons::library::project::STAGES;
-use potholes::App;
-use potholes::action::{SidePanelTab, UiAction};
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
 use serde_json::{Value, json};
+use state::State;
+use state::storage::saved_state::SavedState;
+use window::App;
 
 use super::{DESK, PHONE, harness, snapshot};
 use crate::support::{Folder, say_if};
 
-const ASSIGNMENT_FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/scripts/two-files.md");
+const ASSIGNMENT_FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/state/src/problems/testing/two-files.md");
 const MAIN: &str =
     "class Node:\n    def request(self, r):\n        import words; reply(r, words.response(r))";
 

@@ -1,7 +1,7 @@
 //! The window shows the notes on settings and commands.
 
+use actions::{RunEdit, SidePanelTab, UiAction};
 use egui_kittest::kittest::Queryable;
-use potholes::action::{RunEdit, SidePanelTab, UiAction};
 
 use super::{DESK, harness, lab};
 

@@ -1,13 +1,13 @@
 //! The Overview tab: no text in a lab's picture overlaps other text, and a picture can be edited by hand.
 
+use actions::command::Command;
+use actions::{OVERVIEW_TAB_ID, SidePanelTab, UiAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Vec2, vec2};
 use egui_kittest::kittest::Queryable;
-use potholes::action::{OVERVIEW_TAB_ID, SidePanelTab, UiAction};
-use potholes::command::Command;
-use potholes::state::State;
 use sim::whiteboard::{ClickAction, ItemStyle};
 use sim::{RunPosition, Time};
+use state::State;
 use testkit::every_nth_unless_deep;
 
 use super::{DESK, PHONE, harness, lab};
@@ -59,7 +59,7 @@ fn every_extra_picture_is_drawn_under_load() {
 
 #[test]
 fn every_gallery_failure_is_marked_in_its_picture_without_overlaps() {
-    let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/gallery")).unwrap();
+    let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/state/gallery")).unwrap();
     let mut files: Vec<_> = folder.map(|entry| entry.unwrap().path()).collect();
     files.sort();
     let mut found = Vec::new();

@@ -1,12 +1,12 @@
 //! A newcomer finds the practice problems, wins one and reads its debrief.
 
+use actions::UiAction;
 use eframe::egui::{Role, Theme};
 use egui_kittest::kittest::Queryable;
 use lessons::assignment::format::practice::built_in_text;
-use potholes::action::UiAction;
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
 use sim::{RunPosition, Time};
+use state::State;
+use state::storage::saved_state::SavedState;
 
 use super::{DESK, PHONE, harness, snapshot, until};
 

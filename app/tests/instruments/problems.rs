@@ -7,11 +7,11 @@ use lessons::Assignment;
 use lessons::assignment::audit::marked_incident_log;
 use lessons::assignment::format::practice::built_in_text;
 use lessons::assignment::observations::Observations;
-use potholes::App;
-use potholes::state::storage::saved_state::SavedState;
-use potholes::state::{State, palette_search};
 use run::{Playback, Run};
 use sim::{RunPosition, Time};
+use state::storage::saved_state::SavedState;
+use state::{State, palette_search};
+use window::App;
 
 use super::{DESK, PHONE, harness, snapshot, until};
 
@@ -249,7 +249,7 @@ fn a_miss_opens_as_a_run_and_the_design_survives_a_reload() {
 fn the_failure_of_a_bug_problem_offers_only_its_authors_clues() {
     let text = built_in_text("bug-duplicate-id").unwrap().replace("self.limit on n1", "`self.limit` on n1");
     let mut state = opened(&text);
-    state.apply_action(potholes::action::UiAction::Open(None));
+    state.apply_action(actions::UiAction::Open(None));
     let mut window = harness(DESK, state);
     window.run_steps(2);
     window.get_by_label("Debug").click();
@@ -266,7 +266,7 @@ fn the_failure_of_a_bug_problem_offers_only_its_authors_clues() {
 fn a_reloaded_puzzle_keeps_its_clue_and_offers_another_tabs_copy() {
     let [mut state, other] = ["partition n3", "crash n1"].map(|command| {
         let mut state = opened(built_in_text("two-bullies").unwrap());
-        state.apply_action(potholes::action::UiAction::Do(sim::command::parse_command(command).unwrap()));
+        state.apply_action(actions::UiAction::Do(sim::command::parse_command(command).unwrap()));
         state.run_frames_until_idle();
         state
     });
@@ -329,7 +329,7 @@ fn a_puzzles_card_and_task_are_beside_the_run() {
 
 #[test]
 fn on_a_phone_a_new_selection_starts_in_view_and_moves_no_tab() {
-    use potholes::action::{Selection, SidePanelTab, UiAction};
+    use actions::{Selection, SidePanelTab, UiAction};
     let mut state = opened(built_in_text("free-money").unwrap());
     state.apply_action(UiAction::Open(None));
     let mut window = harness(PHONE, state);

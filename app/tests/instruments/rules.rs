@@ -1,9 +1,9 @@
 //! Rule cards in the window: the rule that fired, the line that a pothole changes, and the reasons for an election.
 
+use actions::{RULES_TAB_ID, RunEdit, Selection, SidePanelTab, UiAction};
 use egui_kittest::kittest::Queryable;
-use potholes::action::{RULES_TAB_ID, RunEdit, Selection, SidePanelTab, UiAction};
-use potholes::state::State;
 use sim::{RunPosition, Time};
+use state::State;
 
 use super::{DESK, harness, lab};
 

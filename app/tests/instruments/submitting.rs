@@ -1,15 +1,15 @@
 //! What a student submits, and the page on which they do it.
 
+use actions::command::Command;
+use actions::{AppPage, RunEdit, UiAction};
 use eframe::egui::{Key, Rect, Role, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
 use lessons::Assignment;
-use potholes::App;
-use potholes::action::{AppPage, RunEdit, UiAction};
-use potholes::command::Command;
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
 use sim::{RunPosition, Time};
+use state::State;
+use state::storage::saved_state::SavedState;
+use window::App;
 
 use super::named_tests::wait_for;
 use super::{DESK, PHONE, harness};

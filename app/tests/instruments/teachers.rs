@@ -1,16 +1,16 @@
 //! What teachers need: embedding, presenting, assignments, the gallery.
 
 use super::{DESK, PHONE, harness, lab, snapshot, until};
+use actions::{AppPage, UiAction, WindowLayoutMode};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Modifiers, Theme};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
-use potholes::App;
-use potholes::action::{AppPage, UiAction, WindowLayoutMode};
-use potholes::state::State;
-use potholes::state::pages::gallery::{self, FailureSymptom};
-use potholes::state::storage::saved_state::SavedState;
 use sim::{RunPosition, Time};
+use state::State;
+use state::pages::gallery::{self, FailureSymptom};
+use state::storage::saved_state::SavedState;
+use window::App;
 
 /// A Raft run that is opened from its link, with the options `words` appended.
 fn linked(words: &str) -> State {
@@ -55,7 +55,7 @@ fn a_presentation_is_large_and_driven_by_keys() {
     // Every lane must be visible, because an audience cannot scroll.
     let (time, story) =
         (window.get_by_label("Timeline, current time").rect(), window.state().state().playback.timeline());
-    let least = potholes::timeline::min_height(story);
+    let least = drawing::timeline::min_height(story);
     assert!(time.height() >= least, "{} of {least}", time.height());
     let before = window.state().state().playback.shown_moment();
     window.key_press(Key::ArrowRight);

@@ -15,15 +15,15 @@ mod primary;
 use std::path::Path;
 use std::process::{Command, ExitCode};
 
+use actions::{AppPage, Selection, SidePanelTab, UiAction};
 use eframe::egui::accesskit::Role;
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
-use potholes::App;
-use potholes::action::{AppPage, Selection, SidePanelTab, UiAction};
-use potholes::state::storage::saved_state::SavedState;
-use potholes::state::{State, palette_search};
 use serde_json::Value;
 use sim::{ActorId, LabList, RunPosition, Time};
+use state::storage::saved_state::SavedState;
+use state::{State, palette_search};
+use window::App;
 
 /// The environment variable that makes this executable act as the program.
 const ROLE: &str = "POTHOLES_OWN_LAB";
@@ -232,7 +232,7 @@ fn window(_: &Path) {
         );
     }
     let mut window = Harness::builder().with_size([1280.0, 800.0]).build_eframe(move |cc| {
-        potholes::theme::install_theme(&cc.egui_ctx);
+        drawing::theme::install_theme(&cc.egui_ctx);
         App::from_state(state)
     });
     window.run_steps(3);

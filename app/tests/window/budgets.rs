@@ -1,10 +1,10 @@
 //! Keeps the window calm: on a student's laptop, every lab stays within limits on size, text and controls, fresh and after a
 //! failure.
 
+use drawing::canvas::overlap::{self, ElementOutline, PaintedElementKind};
 use eframe::egui::Rect;
 use egui_kittest::kittest::NodeT;
-use potholes::canvas::overlap::{self, ElementOutline, PaintedElementKind};
-use potholes::state::failures::headline::VerdictHeadline;
+use state::failures::headline::VerdictHeadline;
 
 use super::*;
 use crate::support::sample_labs;
@@ -29,7 +29,7 @@ fn failing_program_link(lab: &'static dyn sim::Lab) -> String {
 
 /// Each lab and textbook algorithm after three seconds, and then the first of each lab's failures in the gallery.
 fn scenes() -> Vec<(String, State)> {
-    let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/gallery")).unwrap();
+    let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/state/gallery")).unwrap();
     let mut files: Vec<_> = folder.map(|entry| entry.unwrap().path()).collect();
     files.sort();
     let runs: Vec<_> = files.iter().map(|file| std::fs::read_to_string(file).unwrap()).collect();

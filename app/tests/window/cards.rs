@@ -208,7 +208,7 @@ fn idle_nodes_are_folded_until_one_of_them_is_selected() {
 
 #[test]
 fn no_card_floats_over_a_gallery_run() {
-    let has_scene = |failure: &potholes::state::pages::gallery::GalleryEntry| {
+    let has_scene = |failure: &state::pages::gallery::GalleryEntry| {
         let mut window = harness(DESK, lab());
         window.state_mut().state_mut().apply_action(UiAction::Select(Selection::Actor(ActorId::node(2))));
         pass(&mut window, 3);
@@ -223,7 +223,7 @@ fn no_card_floats_over_a_gallery_run() {
     };
 
     // Only in a scene does a card have a place without a selection.
-    assert!(potholes::state::pages::gallery::all_gallery_failures().any(|failure| has_scene(&failure)));
+    assert!(state::pages::gallery::all_gallery_failures().any(|failure| has_scene(&failure)));
 }
 
 #[test]

@@ -168,7 +168,7 @@ fn running_a_new_program_makes_no_move() {
     state.apply_action(UiAction::Do(sim::command::parse_command("write c1 1 7").unwrap()));
     let commands = state.playback.run().commands.clone();
 
-    state.apply_action(UiAction::Edit(potholes::action::RunEdit::Code(format!("{}\nLIMIT = 1\n", *PROGRAM))));
+    state.apply_action(UiAction::Edit(actions::RunEdit::Code(format!("{}\nLIMIT = 1\n", *PROGRAM))));
     pass(&mut window, 20);
     assert_eq!(playback(&window).run().commands, commands);
 }

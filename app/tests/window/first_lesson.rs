@@ -1,17 +1,17 @@
 //! The first lesson as a complete beginner experiences it: on a desktop, on a phone and by keyboard, and how long the waits are.
 
+use actions::verdict::Verdict;
+use actions::{LessonAction, UiAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::os::OperatingSystem;
 use eframe::egui::{Key, Modifiers, Rect, Vec2, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
 use lessons::StepPhase;
-use potholes::App;
-use potholes::action::{LessonAction, UiAction};
-use potholes::state::State;
-use potholes::state::learning::lesson::{ActiveLesson, LessonPrimaryButton, WELCOME_LESSON_ID};
-use potholes::state::storage::saved_state::SavedState;
-use potholes::verdict::Verdict;
+use state::State;
+use state::learning::lesson::{ActiveLesson, LessonPrimaryButton, WELCOME_LESSON_ID};
+use state::storage::saved_state::SavedState;
+use window::App;
 
 const DESK: Vec2 = vec2(1280.0, 800.0);
 const PHONES: [Vec2; 3] = [vec2(390.0, 844.0), vec2(390.0, 664.0), vec2(844.0, 390.0)];
@@ -21,7 +21,7 @@ const FRAME: f32 = 1.0 / 30.0;
 fn window(size: Vec2, state: State) -> Harness<'static, App> {
     let mut state = Some(state);
     let build = move |cc: &mut eframe::CreationContext<'_>| {
-        potholes::theme::install_theme(&cc.egui_ctx);
+        drawing::theme::install_theme(&cc.egui_ctx);
         App::from_state(state.take().expect("built once"))
     };
     Harness::builder().with_size(size).with_step_dt(FRAME).with_max_steps(16).build_eframe(build)

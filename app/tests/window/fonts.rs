@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use drawing::theme::{self, FontWeight, TextSize};
 use eframe::egui::{Context, RawInput};
-use potholes::theme::{self, FontWeight, TextSize};
 
 fn missing_characters(text: &str) -> String {
     let context = Context::default();

@@ -1,10 +1,10 @@
 //! The headline reports the most serious problem at the current time.
 
-use potholes::state::failures::headline::VerdictHeadline;
-use potholes::verdict::Verdict;
+use actions::verdict::Verdict;
 use run::{Playback, PlaybackProgress, Run};
 use sim::command::parse_timed_command;
 use sim::{RunPosition, Time};
+use state::failures::headline::VerdictHeadline;
 
 fn headline(set: &[&str], commands: &[&str], seconds: u64) -> (Verdict, String) {
     headline_of("raft", set, commands, seconds)
@@ -97,9 +97,9 @@ fn the_lost_value_is_named() {
 
 #[test]
 fn a_read_that_misses_an_acknowledged_write_is_a_stale_read() {
-    let stale_leader = headline_of_file(include_str!("../../gallery/stale-leader.txt"));
+    let stale_leader = headline_of_file(include_str!("../../state/gallery/stale-leader.txt"));
     assert_eq!(stale_leader, (Verdict::Violated, "Stale read".to_owned()));
-    let small_quorum = headline_of_file(include_str!("../../gallery/one-answer-is-enough.txt"));
+    let small_quorum = headline_of_file(include_str!("../../state/gallery/one-answer-is-enough.txt"));
     assert_eq!(small_quorum, (Verdict::NotGuaranteed, "Stale read (allowed by these settings)".to_owned()));
 }
 
@@ -112,20 +112,23 @@ fn a_read_of_a_value_that_nobody_wrote_is_not_called_stale() {
 
 #[test]
 fn a_lab_that_knows_where_a_value_came_from_names_the_anomaly() {
-    let leak = headline_of_file(include_str!("../../gallery/somebody-elses-answer.txt"));
+    let leak = headline_of_file(include_str!("../../state/gallery/somebody-elses-answer.txt"));
     assert_eq!(leak, (Verdict::Violated, "Data leaked to another tenant".to_owned()));
 }
 
 #[test]
 fn a_lost_write_is_reported_even_if_the_settings_allow_it() {
-    let (verdict, words) = headline_of_file(include_str!("../../gallery/kafka-acks-one.txt"));
+    let (verdict, words) = headline_of_file(include_str!("../../state/gallery/kafka-acks-one.txt"));
     assert_eq!(verdict, Verdict::NotGuaranteed);
     assert!(words.ends_with("(allowed by these settings)"), "{words}");
 }
 
 #[test]
 fn a_lost_write_is_named_when_several_invariants_fail_at_once() {
-    assert_eq!(headline_of_file(include_str!("../../gallery/forgotten-write.txt")).1, "Lost write: “tea”");
+    assert_eq!(
+        headline_of_file(include_str!("../../state/gallery/forgotten-write.txt")).1,
+        "Lost write: “tea”"
+    );
 }
 
 #[test]

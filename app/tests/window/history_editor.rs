@@ -1,14 +1,14 @@
 //! The history editor, on its page and in a lesson, by mouse, touch and keyboard.
 
+use actions::{AppPage, LessonAction, UiAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{
     Event, Key, Modifiers, OutputCommand, PointerButton, Pos2, TouchDeviceId, TouchId, TouchPhase, Vec2, vec2,
 };
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
-use potholes::App;
-use potholes::action::{AppPage, LessonAction, UiAction};
-use potholes::state::State;
+use state::State;
+use window::App;
 
 use super::{DESK, PHONE, harness_of, is_done, lab, pass, press};
 

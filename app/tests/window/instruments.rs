@@ -271,7 +271,7 @@ fn the_exported_svg_renders() {
         &["800ms cut n2 | n1 n3 n4 n5", "1200ms crash @leader", "1700ms pause n4 for 200ms", "2s heal"],
     );
     let playback = &state.playback;
-    let title = potholes::files::export::title_for_export(playback.run());
+    let title = window::files::export::title_for_export(playback.run());
     let source = ExportSource::new(playback.trace(), &title);
     let mut database = resvg::usvg::fontdb::Database::new();
     let fonts =
@@ -287,7 +287,7 @@ fn the_exported_svg_renders() {
         ExportSelection::whole_trace(playback.trace()),
         ExportSelection::time_range(Time::millis(1_100), Time::millis(1_600)),
     ] {
-        let file = potholes::files::export::render_export(&source, &part, ExportFormat::Svg, Theme::Light)
+        let file = window::files::export::render_export(&source, &part, ExportFormat::Svg, Theme::Light)
             .expect("it can be drawn");
         let tree = resvg::usvg::Tree::from_data(&file, &Default::default(), &resolvers)
             .expect("a renderer reads it");

@@ -91,7 +91,7 @@ pub fn count_time_axes(labels: &[Label]) -> usize {
 fn each_kind_of_defect_is_found() {
     use eframe::egui::{Label, pos2, vec2};
     let window = egui_kittest::Harness::builder().with_size(vec2(300.0, 200.0)).build_ui(|ui| {
-        potholes::theme::install_theme(ui.ctx());
+        drawing::theme::install_theme(ui.ctx());
         let ticks = [(10.0, 100.0, "1 s"), (90.0, 100.0, "2 s"), (10.0, 130.0, "time (s)")];
         let wrong = [
             (10.0, 10.0, "milk"),

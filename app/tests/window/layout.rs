@@ -1,11 +1,11 @@
 //! Where the lab's picture and the timeline are, and what they show, when a link opens.
 
-use potholes::canvas::overlap::PaintedElementKind;
+use drawing::canvas::overlap::PaintedElementKind;
 
 use super::*;
 
-const LOCK: &str = include_str!("../../gallery/etcd-lock.txt");
-const CONNECTIONS: &str = include_str!("../../gallery/too-many-clients.txt");
+const LOCK: &str = include_str!("../../state/gallery/etcd-lock.txt");
+const CONNECTIONS: &str = include_str!("../../state/gallery/too-many-clients.txt");
 const TIMELINE: &str = "Timeline, current time";
 
 /// The window of a first-time visitor who follows a link to this run, with the options `words` appended, and opens the workbench.
@@ -141,7 +141,7 @@ fn the_editor_keeps_its_height_beside_the_result_of_a_test() {
 
 #[test]
 fn a_fault_s_flag_names_its_link() {
-    let window = visit(DESK, include_str!("../../gallery/paid-twice.txt"), "");
+    let window = visit(DESK, include_str!("../../state/gallery/paid-twice.txt"), "");
     assert!(labels::painted(&window.output().shapes).iter().any(|label| label.text == "drop n2→n1"));
 }
 

@@ -1,16 +1,16 @@
 //! A lesson's text: its marks, and what a screen reader is told about it.
 
+use actions::command::Command;
+use actions::{LessonAction, Selection, UiAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Color32, Key, Shape, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
 use lessons::{Lesson, StepPhase};
-use potholes::App;
-use potholes::action::{LessonAction, Selection, UiAction};
-use potholes::command::Command;
-use potholes::state::State;
-use potholes::state::learning::lesson::{ActiveLesson, WELCOME_LESSON_ID};
-use potholes::state::storage::saved_state::SavedState;
+use state::State;
+use state::learning::lesson::{ActiveLesson, WELCOME_LESSON_ID};
+use state::storage::saved_state::SavedState;
+use window::App;
 
 const LESSON: &str = "---
 title: T
@@ -43,7 +43,7 @@ fn window(is_done: bool) -> Harness<'static, App> {
     state.pause_playback();
     let mut window =
         Harness::builder().with_size(vec2(1366.0, 768.0)).with_step_dt(0.1).build_eframe(|creation| {
-            potholes::theme::install_theme(&creation.egui_ctx);
+            drawing::theme::install_theme(&creation.egui_ctx);
             App::from_state(state)
         });
     window.run_steps(3);
@@ -157,7 +157,7 @@ fn badge_fills(window: &Harness<'_, App>, letter: &str) -> Vec<Color32> {
 #[test]
 fn a_phrase_and_its_item_light_up_together_and_lead_to_their_moment() {
     let mut window = window(true);
-    let palette = potholes::theme::Palette::for_theme(window.ctx.theme() == eframe::egui::Theme::Dark);
+    let palette = drawing::theme::Palette::for_theme(window.ctx.theme() == eframe::egui::Theme::Dark);
     assert_eq!(badge_fills(&window, "A"), [palette.text; 2]);
 
     window.get_by_role_and_label(Role::Link, "A: the bike won").hover();
@@ -185,7 +185,7 @@ fn a_short_window_shows_every_choice() {
     (state.lesson, state.playback) = (Some(open), playback);
     state.reveal_panels_for_lesson_step();
     let mut window = Harness::builder().with_size(vec2(1100.0, 560.0)).build_eframe(|creation| {
-        potholes::theme::install_theme(&creation.egui_ctx);
+        drawing::theme::install_theme(&creation.egui_ctx);
         App::from_state(state)
     });
     window.run_steps(4);

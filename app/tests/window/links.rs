@@ -7,7 +7,7 @@ use super::*;
 
 type Window = Harness<'static, App>;
 
-const PAID_TWICE: &str = include_str!("../../gallery/paid-twice.txt");
+const PAID_TWICE: &str = include_str!("../../state/gallery/paid-twice.txt");
 const STEP_C: &str = "C. Participant n2";
 
 /// Runs frames until the seek, the story and the layout are done.
@@ -59,7 +59,7 @@ fn own_failure(size: Vec2) -> Window {
 fn saved_by_regular(lab: &'static str) -> SavedState {
     let mut state = State::at_welcome_screen(SavedState::default());
     state.apply_action(UiAction::OpenLab(lab));
-    state.apply_action(UiAction::ShowStrip(potholes::action::CHARTS_TAB_ID.to_owned()));
+    state.apply_action(UiAction::ShowStrip(actions::CHARTS_TAB_ID.to_owned()));
     state.apply_action(UiAction::TogglePlot("latency".to_owned()));
     state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
     state.apply_action(UiAction::ShowTab(SidePanelTab::Timeline));
@@ -173,7 +173,7 @@ fn a_link_from_a_lab_has_its_figure_and_its_things_to_try() {
 #[test]
 fn a_link_has_the_default_charts_if_its_sender_had_them() {
     let mut window = harness(LAPTOP, lab());
-    act(&mut window, UiAction::ShowStrip(potholes::action::CHARTS_TAB_ID.to_owned()));
+    act(&mut window, UiAction::ShowStrip(actions::CHARTS_TAB_ID.to_owned()));
     let sender = window.state().state();
     let receiver = visit(LAPTOP, &saved_by_regular("raft"), &sender.share_link());
     assert_eq!(receiver.state().state().selected_chart_ids(), sender.selected_chart_ids());
@@ -333,7 +333,7 @@ fn a_run_still_opens_after_the_cluster_shrinks_below_a_crashed_node() {
     for command in ["crash n1", "crash n5"] {
         state.apply_action(UiAction::Do(sim::command::parse_command(command).unwrap()));
     }
-    state.apply_action(UiAction::Edit(potholes::action::RunEdit::Parameter("nodes=3".to_owned())));
+    state.apply_action(UiAction::Edit(actions::RunEdit::Parameter("nodes=3".to_owned())));
 
     let linked = Run::from_link(&state.share_link(), catalog::LABS).unwrap().run;
     assert_eq!((&linked, linked.commands.len()), (state.playback.run(), 1));

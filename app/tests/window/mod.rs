@@ -32,22 +32,22 @@ pub(crate) mod startup;
 mod stories;
 pub(crate) mod top_bar;
 
+use actions::command::Command;
+use actions::{
+    AppPage, ExportRequest, LessonAction, Selection, SidePanelTab, UiAction, WhatIfAnalysisAction,
+};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers, PointerButton, Vec2, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
 use lessons::StepPhase;
-use potholes::App;
-use potholes::action::{
-    AppPage, ExportRequest, LessonAction, Selection, SidePanelTab, UiAction, WhatIfAnalysisAction,
-};
-use potholes::command::Command;
-use potholes::state::State;
-use potholes::state::learning::lesson::ActiveLesson;
-use potholes::state::storage::saved_state::{STATE_STORAGE_KEY, SavedState};
 use run::{Playback, Run};
 use sim::view::ActorStatus;
 use sim::{ActorId, RunPosition, Time};
+use state::State;
+use state::learning::lesson::ActiveLesson;
+use state::storage::saved_state::{STATE_STORAGE_KEY, SavedState};
+use window::App;
 
 const DESK: Vec2 = vec2(1280.0, 800.0);
 const LAPTOP: Vec2 = vec2(1366.0, 768.0);
@@ -61,7 +61,7 @@ fn harness(size: Vec2, state: State) -> Harness<'static, App> {
 fn harness_of(size: Vec2, state: State, frame: f32) -> Harness<'static, App> {
     let mut state = Some(state);
     let build = move |cc: &mut eframe::CreationContext<'_>| {
-        potholes::theme::install_theme(&cc.egui_ctx);
+        drawing::theme::install_theme(&cc.egui_ctx);
         App::from_state(state.take().expect("built once"))
     };
     Harness::builder().with_size(size).with_step_dt(frame).with_max_steps(16).build_eframe(build)

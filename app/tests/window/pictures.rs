@@ -30,7 +30,7 @@ fn has_text(svg: &str, text: &str) -> bool {
 
 #[test]
 fn a_saved_diagram_has_all_its_messages_after_show_all() {
-    let opened = Run::parse(include_str!("../../gallery/forgotten-write.txt"), catalog::LABS).unwrap();
+    let opened = Run::parse(include_str!("../../state/gallery/forgotten-write.txt"), catalog::LABS).unwrap();
     let mut window = visit(LAPTOP, &SavedState::default(), &opened.run.to_link(opened.shown, None));
     let some = save(&mut window, "scene");
     press(&mut window, "Show all");
@@ -70,7 +70,7 @@ fn the_workbench_is_saved_with_its_view_its_lanes_and_its_zoom() {
     assert_ne!(save(&mut window, "workbench"), plain);
 
     act(&mut window, UiAction::Do(sim::command::parse_command("crash n1").unwrap()));
-    act(&mut window, UiAction::ShowStrip(potholes::action::CHARTS_TAB_ID.to_owned()));
+    act(&mut window, UiAction::ShowStrip(actions::CHARTS_TAB_ID.to_owned()));
     act(&mut window, UiAction::ShowTab(SidePanelTab::Timeline));
     let charts = save(&mut window, "workbench");
     assert!(has_text(&charts, "Charts") && !has_text(&charts, "Undo") && !charts.contains("Choose"));

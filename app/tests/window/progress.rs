@@ -102,7 +102,7 @@ fn saved_and_merged_steps_finish_a_lesson() {
 
     saved.merge_from(&saved_with_steps(LESSON, 2..count));
     let completion = State::restore(saved).lesson_completion(lesson(LESSON));
-    assert_eq!(completion, potholes::state::pages::home::LessonCompletion::Finished);
+    assert_eq!(completion, state::pages::home::LessonCompletion::Finished);
 }
 
 #[test]

@@ -5,15 +5,15 @@
 
 use crate::random as fuzz;
 
-use potholes::files::persistence::{Place, StatePersister};
-use potholes::state::State;
-use potholes::state::storage::saved_state::{
+use proptest::prelude::*;
+use state::State;
+use state::storage::saved_state::{
     STATE_BACKUP_STORAGE_KEY, STATE_STORAGE_KEY, SavedState, UserCausedViolation,
 };
-use proptest::prelude::*;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use window::files::persistence::{Place, StatePersister};
 
 /// A typical visitor's saved state.
 fn saved() -> SavedState {

@@ -1,10 +1,10 @@
 //! Scenes: their layout in every lesson, acting within one, the way to the workbench and back, and the cost of a frame.
 
+use actions::WindowLayoutMode;
+use drawing::canvas::overlap::{self, PaintedElementKind};
 use eframe::egui::{Context, Pos2, RawInput, Rect, Theme};
 use lessons::{Lesson, LessonHandle};
-use potholes::action::WindowLayoutMode;
-use potholes::canvas::overlap::{self, PaintedElementKind};
-use potholes::state::storage::saved_state::ThemeChoice;
+use state::storage::saved_state::ThemeChoice;
 
 use super::*;
 
@@ -88,7 +88,7 @@ fn defects_on_every_screen(state: State, themes: &[Theme]) -> Vec<String> {
             let state = window.state_mut().state_mut();
             state.saved.preferences.theme =
                 if *theme == Theme::Dark { ThemeChoice::Dark } else { ThemeChoice::Light };
-            state.requests.push(potholes::state::AppShellRequest::ApplyPreferences);
+            state.requests.push(state::AppShellRequest::ApplyPreferences);
             pass(&mut window, 4);
             let mut here = defects(&window);
 
@@ -360,7 +360,7 @@ fn the_code_figure_shows_a_rule_of_the_lab() {
 
 #[test]
 fn a_failure_s_link_opens_its_story_as_a_scene_unless_it_names_a_view() {
-    let opened = Run::parse(include_str!("../../gallery/etcd-lock.txt"), catalog::LABS).unwrap();
+    let opened = Run::parse(include_str!("../../state/gallery/etcd-lock.txt"), catalog::LABS).unwrap();
     let link = opened.run.to_link(opened.shown, None);
     for (size, options, is_scene) in [(LAPTOP, "", true), (PHONE, "", true), (LAPTOP, "&view=rules", false)] {
         let mut window = harness(size, State::from_link(&format!("#{link}{options}"), u64::MAX).unwrap());
@@ -413,7 +413,7 @@ fn allocations_per_frame(factor: u64) -> u64 {
     state.run_frames_until_idle();
 
     let context = Context::default();
-    potholes::theme::install_theme(&context);
+    drawing::theme::install_theme(&context);
     let mut app = App::from_state(state);
     let mut frame = || {
         let input =

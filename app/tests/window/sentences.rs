@@ -5,11 +5,11 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-use potholes::state::State;
-use potholes::state::failures::headline::VerdictHeadline;
-use potholes::state::pages::gallery::{self, GalleryEntry};
 use run::explain::explanation::ExplanationStep;
 use sim::RunPosition;
+use state::State;
+use state::failures::headline::VerdictHeadline;
+use state::pages::gallery::{self, GalleryEntry};
 
 const SNAPSHOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/window/sentences.txt");
 const MAX_EVENTS: u64 = 400_000;

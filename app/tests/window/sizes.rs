@@ -4,18 +4,18 @@
 //!
 //! Quick depth takes a sample of the labs, lessons, moments and sizes.
 
+use actions::{AppPage, LessonAction, Selection, SidePanelTab, UiAction};
+use drawing::canvas::overlap::{self, PaintedElement, PaintedElementKind};
 use eframe::egui::epaint::Primitive;
 use eframe::egui::{Context, Pos2, RawInput, Rect, Vec2, ViewportId, pos2, vec2};
 use egui_kittest::kittest::Queryable;
 use lessons::StepPhase;
-use potholes::App;
-use potholes::action::{AppPage, LessonAction, Selection, SidePanelTab, UiAction};
-use potholes::canvas::overlap::{self, PaintedElement, PaintedElementKind};
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
 use run::{Playback, Run};
 use sim::{ActorId, RunPosition, Time};
+use state::State;
+use state::storage::saved_state::SavedState;
 use testkit::{every_nth_unless_deep, pick_by_test_depth};
+use window::App;
 
 use crate::support::sample_labs;
 
@@ -36,7 +36,7 @@ struct Window {
 impl Window {
     fn new(state: State) -> Self {
         let context = Context::default();
-        potholes::theme::install_theme(&context);
+        drawing::theme::install_theme(&context);
         Self { context, app: App::from_state(state), time: 0.0 }
     }
 
@@ -362,7 +362,7 @@ fn the_marker_stays_where_it_is_dropped() {
     let whole = state.playback.run().end;
     let mut state = Some(state);
     let build = move |cc: &mut eframe::CreationContext<'_>| {
-        potholes::theme::install_theme(&cc.egui_ctx);
+        drawing::theme::install_theme(&cc.egui_ctx);
         App::from_state(state.take().unwrap())
     };
     let mut window = egui_kittest::Harness::builder().with_size(LOOKED_AT[0]).build_eframe(build);
@@ -401,7 +401,7 @@ fn the_lab_menu_fits_or_scrolls() {
     for (size, all) in [(LOOKED_AT[0], true), (LOOKED_AT[1], true), (vec2(700.0, 560.0), false)] {
         let mut state = Some(lab(catalog::LABS[0], Time::millis(1_000)));
         let build = move |cc: &mut eframe::CreationContext<'_>| {
-            potholes::theme::install_theme(&cc.egui_ctx);
+            drawing::theme::install_theme(&cc.egui_ctx);
             App::from_state(state.take().unwrap())
         };
         let mut window = egui_kittest::Harness::builder().with_size(size).build_eframe(build);

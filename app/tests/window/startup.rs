@@ -1,9 +1,9 @@
 //! The work needed to show a new visitor the first screen, counted in allocations so that machine load does not matter.
 
 use eframe::egui::{Context, Pos2, RawInput, Rect, vec2};
-use potholes::App;
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
+use state::State;
+use state::storage::saved_state::SavedState;
+use window::App;
 
 /// About twice what the first screen needs.
 const MAX_ALLOCATIONS: u64 = 30_000;
@@ -12,7 +12,7 @@ const MAX_ALLOCATIONS: u64 = 30_000;
 fn the_first_screen_needs_few_allocations() {
     let allocated = allocation_counter::measure(|| {
         let context = Context::default();
-        potholes::theme::install_theme(&context);
+        drawing::theme::install_theme(&context);
         let mut app = App::from_state(State::at_welcome_screen(SavedState::default()));
         // egui measures in the first frame and draws in the second.
         for _ in 0..2 {

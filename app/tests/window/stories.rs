@@ -1,14 +1,14 @@
 //! A story's steps as marks, and saving its scene.
 
+use actions::ExportRequest;
 use eframe::egui::Shape;
-use potholes::action::ExportRequest;
 use run::format::export::ExportFormat;
 
 use super::*;
 use crate::support::Folder;
 
 fn story_window() -> Harness<'static, App> {
-    let opened = Run::parse(include_str!("../../gallery/paid-twice.txt"), catalog::LABS).unwrap();
+    let opened = Run::parse(include_str!("../../state/gallery/paid-twice.txt"), catalog::LABS).unwrap();
     let link = format!("#{}", opened.run.to_link(opened.shown, None));
     let mut window = harness(DESK, State::from_link(&link, u64::MAX).unwrap());
     pass(&mut window, 4);

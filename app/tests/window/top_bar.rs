@@ -1,14 +1,14 @@
 //! The controls around the canvas: the top bar, toasts, the request form and the list of keys.
 
+use actions::{AppPage, UiAction};
 use eframe::egui::{Key, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
-use potholes::App;
-use potholes::action::{AppPage, UiAction};
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
 use run::{Playback, Run};
 use sim::{RunPosition, Time};
+use state::State;
+use state::storage::saved_state::SavedState;
+use window::App;
 
 fn window(lab: &str, width: f32, at: RunPosition) -> Harness<'static, App> {
     let mut saved = SavedState::default();
@@ -16,7 +16,7 @@ fn window(lab: &str, width: f32, at: RunPosition) -> Harness<'static, App> {
     let mut state = State::new(Playback::new(Run::new(catalog::lab(lab).unwrap())), saved);
     state.playback.jump_to(at);
     let build = move |cc: &mut eframe::CreationContext<'_>| {
-        potholes::theme::install_theme(&cc.egui_ctx);
+        drawing::theme::install_theme(&cc.egui_ctx);
         App::from_state(state)
     };
     let mut window = Harness::builder().with_size(vec2(width, 800.0)).build_eframe(build);

@@ -27,13 +27,14 @@ fn bench_story(bencher: Bencher<'_, '_>, run: &Run) {
 }
 
 fn gallery_files() -> Vec<String> {
-    let files = std::fs::read_dir(root().join("app/gallery")).expect("the gallery exists");
+    let files = std::fs::read_dir(root().join("app/state/gallery")).expect("the gallery exists");
     files.flatten().map(|file| file.file_name().to_string_lossy().into_owned()).collect()
 }
 
 #[divan::bench(args = gallery_files(), sample_count = 3)]
 fn gallery(bencher: Bencher<'_, '_>, name: &str) {
-    let text = std::fs::read_to_string(root().join("app/gallery").join(name)).expect("the file can be read");
+    let text =
+        std::fs::read_to_string(root().join("app/state/gallery").join(name)).expect("the file can be read");
     bench_story(bencher, &Run::parse(&text, catalog::LABS).expect("the file is a run").run);
 }
 

@@ -1,5 +1,5 @@
 //! Collects the reading matter that is left out of the WebAssembly module. The page downloads it as one file after the first
-//! screen, and `app/src/downloads.rs` reads it.
+//! screen, and `app/state/src/downloads/mod.rs` reads it.
 //!
 //! Each text is preceded by a form feed and a line with its name: `lesson/ID`, `lesson/practice/FILE`,
 //! `lesson/project/PATH`, `card/LAB`, `term/NAME` or `app/PATH`. The last name is `end`, so that the app can recognise an
@@ -11,17 +11,6 @@ use std::path::{Path, PathBuf};
 use crate::error::{Error, Result};
 
 const BUNDLE_ENTRY_SEPARATOR: char = '\u{c}';
-
-/// The paths, relative to `app`, of text files that the web app downloads after it starts. Every file that the app declares with
-/// its `text_file!` macro must be listed here, except those in `app/gallery`, which are found automatically.
-const DOWNLOADABLE_TEXT_FILE_PATHS: [&str; 6] = [
-    "reference/thumbnails.txt",
-    "reference/things-to-try.txt",
-    "reference/rhai.txt",
-    "reference/python.txt",
-    "src/state/mistakes.txt",
-    "src/state/palette_search/lesson_topics.txt",
-];
 
 /// The subfolders of `lessons/project` that students may see, besides the stages' own files.
 const PUBLIC_PROJECT_FOLDERS: [&str; 3] = ["starters/", "supplied/", "workloads/"];
@@ -46,9 +35,12 @@ pub fn bundle_downloadable_texts(root: &Path) -> Result<Vec<u8>> {
         let card = read_text(path)?;
         texts.push((format!("card/{}", lab_id_from_card_heading(&card)), card));
     }
-    for (folder, prefix, extension) in
-        [("app/gallery", "app/gallery", ".txt"), ("lessons/practice", "lesson/practice", ".md")]
-    {
+    for (folder, prefix, extension) in [
+        ("app/state/gallery", "app/gallery", ".txt"),
+        ("app/state/reference", "app/reference", ".txt"),
+        ("app/window/reference", "app/reference", ".txt"),
+        ("lessons/practice", "lesson/practice", ".md"),
+    ] {
         for path in
             list_files_recursively(&root.join(folder))?.iter().filter(|path| name(path).ends_with(extension))
         {
@@ -56,9 +48,6 @@ pub fn bundle_downloadable_texts(root: &Path) -> Result<Vec<u8>> {
         }
     }
     texts.extend(project_texts(&root.join("lessons/project"))?);
-    for path in DOWNLOADABLE_TEXT_FILE_PATHS {
-        texts.push((format!("app/{path}"), read_text(&root.join("app").join(path))?));
-    }
     texts.extend(
         glossary::all_terms().map(|term| (format!("term/{}", term.name()), term.definition().to_owned())),
     );
@@ -123,7 +112,10 @@ mod tests {
         let mut names = ["lesson/undoing", "lesson/practice/redlock.md", "card/raft", "term/fencing token"]
             .map(str::to_owned)
             .to_vec();
-        for path in list_files_recursively(&root.join("app/src")).unwrap() {
+        for path in ["app/state/src", "app/window/src"]
+            .iter()
+            .flat_map(|src| list_files_recursively(&root.join(src)).unwrap())
+        {
             let source = fs::read_to_string(path).unwrap_or_default();
             let calls = source.split("text_file!(\"").skip(1);
             names.extend(calls.map(|call| format!("app/{}", call.split('"').next().unwrap())));

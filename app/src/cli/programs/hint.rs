@@ -12,14 +12,14 @@ use lessons::assignment::format::practice::Practice;
 use lessons::{Assignment, assignment};
 use serde_json::json;
 use sim::RunPosition;
+use state::background::BackgroundFailureSearch;
+use window::files::local_lessons::included_files;
 
-use crate::background::BackgroundFailureSearch;
 use crate::cli::runs::run::simulate_with_guarantee_checks;
 use crate::cli::runs::run_spec;
 use crate::cli::runs::story::wrap;
 use crate::cli::runs::violation_search::{POLL_INTERVAL, format_progress, variation_from_args};
 use crate::cli::{EXIT_OK, EXIT_VIOLATION};
-use crate::files::local_lessons::included_files;
 
 const EVENTS_PER_PROGRESS_UPDATE: u64 = 20_000;
 const FROM_SEARCH: &str = "The run that you gave does not fail, so the times below are those of a run that a search found. To \

@@ -5,22 +5,22 @@ use std::sync::atomic::Ordering;
 use ::run::pictures::figure::compare::{self, ReferenceComparison};
 use ::run::pictures::figure::{FigurePlan, SimulatedCurve, provenance};
 use ::run::report::JSON_SCHEMA_VERSION;
+use actions::number_format::format_number;
 use console::{CliError, Console, Table, atomic_write, truncate_for_error_message};
+use drawing::canvas::labels::LabelCache;
+use drawing::plot::svg::chart_to_svg_with_sources;
+use drawing::plot::titles::CurveTitles;
+use drawing::raster::{self, ScreenshotOptions};
+use drawing::theme::{self, Palette};
 use eframe::egui::{Theme, Vec2};
 use serde_json::{Value, json};
 use sim::Lab;
 use sim::figure::Figure;
+use state::background::BackgroundFigureComputation;
+use window::panels::pages::figures::{figure_chart, reference_curve_data_sources};
 
 use super::run_spec;
-use crate::background::BackgroundFigureComputation;
-use crate::canvas::labels::LabelCache;
 use crate::cli::{EXIT_INCONCLUSIVE, EXIT_OK};
-use crate::number_format::format_number;
-use crate::panels::pages::figures::{figure_chart, reference_curve_data_sources};
-use crate::plot::svg::chart_to_svg_with_sources;
-use crate::plot::titles::CurveTitles;
-use crate::raster::{self, ScreenshotOptions};
-use crate::theme::{self, Palette};
 use args::FigureArgs;
 
 /// The size of the chart image that `potholes figure` writes, in points.

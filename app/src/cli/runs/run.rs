@@ -16,10 +16,10 @@ use ::run::{Playback, Run};
 use console::{CliError, Console, atomic_write};
 use eframe::egui::Theme;
 use sim::RunPosition;
+use window::files::export;
 
 use super::{history, run_spec, story};
 use crate::cli::programs::external;
-use crate::files::export;
 use args::inspect::InspectOptions;
 use args::{RunOutputOptions, RunSelectionArgs};
 use inspect::Inspection;

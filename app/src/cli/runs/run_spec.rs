@@ -12,10 +12,10 @@ use console::{CliError, Console, truncate_for_error_message};
 use lessons::{Assignment, CourseFileKind, Lesson, session};
 use sim::kit::capitalized;
 use sim::{Lab, RunPosition, TimedCommand};
+use state::links::link_params::ParsedLinkParams;
+use window::files::local_lessons::included_files;
 
 use crate::cli::address::Address;
-use crate::files::local_lessons::included_files;
-use crate::state::links::link_params::ParsedLinkParams;
 use args::{CliCommand, LessonCommand, RunSelectionArgs, SimulationOptions};
 
 /// The size limit for run files and scripts.

@@ -3,23 +3,23 @@
 use std::path::Path;
 
 use ::run::Playback;
+use actions::{Selection, UiAction};
 use console::{CliError, Console, atomic_write, truncate_for_error_message};
+use drawing::raster::{self, ImageFormat, ScreenshotOptions};
 use eframe::egui::{Theme, Vec2};
 use sim::names::NameKind;
 use sim::{ActorId, RunPosition};
+use state::State;
+use state::learning::lesson::ActiveLesson;
+use state::links::link_params;
+use state::storage::saved_state::SavedState;
+use window::App;
+use window::files::program_folder::{self, WatchedProgram};
+use window::screenshot;
 
-use crate::action::{self, Selection, UiAction};
 use crate::cli::EXIT_OK;
+use crate::cli::desktop::{self, LaunchTarget};
 use crate::cli::teaching::lessons;
-use crate::cli::window::{self, LaunchTarget};
-use crate::files::program_folder::{self, WatchedProgram};
-use crate::raster::{self, ImageFormat, ScreenshotOptions};
-use crate::screenshot;
-use crate::shell::App;
-use crate::state::State;
-use crate::state::learning::lesson::ActiveLesson;
-use crate::state::links::link_params;
-use crate::state::storage::saved_state::SavedState;
 use args::{ScreenshotArgs, SimulationOptions};
 
 /// The smallest width or height that can show anything, in points.
@@ -77,7 +77,7 @@ fn start_comparison(state: &mut State, setting_or_lab_id: &str) -> Result<(), Cl
             truncate_for_error_message(setting_or_lab_id)
         ))
     };
-    state.apply_action(UiAction::Beside(action::ComparisonAction::Compare(
+    state.apply_action(UiAction::Beside(actions::ComparisonAction::Compare(
         link_params::parse_compared_run_difference(setting_or_lab_id).ok_or_else(wrong)?,
     )));
     if state.beside.is_none() {
@@ -185,7 +185,7 @@ fn build_lesson_or_link_state(args: &ScreenshotArgs) -> Result<State, CliError> 
     let length = length.map_err(|wrong| CliError::Other(format!("--for: {wrong}")))?;
     let mut state = match (&args.lesson, &args.open) {
         (Some(name), _) => build_lesson_state(args, name)?,
-        (None, Some(from)) => match window::resolve_launch_target(from)? {
+        (None, Some(from)) => match desktop::resolve_launch_target(from)? {
             LaunchTarget::Run(link) => {
                 State::from_link(&link, ::run::playback::DEFAULT_MAX_EVENTS).map_err(CliError::Other)?
             }

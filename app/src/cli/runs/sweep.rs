@@ -16,9 +16,9 @@ use ::run::search::sweep::{self, SeedRange, SeedResult, SweepSummary, SweepViola
 use ::run::verdict::guarantees;
 use console::{CliError, Console, truncate_for_error_message};
 use sim::Lab;
+use state::background::spawn_tasks;
 
 use super::run;
-use crate::background::spawn_tasks;
 use crate::cli::programs::external;
 use crate::cli::{EXIT_INCONCLUSIVE, EXIT_OK, wording};
 use args::{RunOutputOptions, SweepArgs};

@@ -17,10 +17,10 @@ use serde_json::json;
 use sim::kit::{capitalized, pluralize};
 use sim::names::NameKind;
 use sim::{RunPosition, Span};
+use state::background::{BackgroundFailureSearch, FailureSearchStatus};
 
 use super::run::{simulate_with_guarantee_checks, trace_digest_at};
 use super::story;
-use crate::background::{BackgroundFailureSearch, FailureSearchStatus};
 use crate::cli::programs::external;
 use crate::cli::wording;
 use crate::cli::{EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION};

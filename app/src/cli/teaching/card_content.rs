@@ -1,11 +1,10 @@
 //! Computes the text and the picture of a link preview. That runs the link, so `potholes serve` calls it in a child process.
 
+use drawing::raster::{self, ScreenshotOptions};
 use eframe::egui::{Theme, vec2};
 use serde::{Deserialize, Serialize};
-
-use crate::raster::{self, ScreenshotOptions};
-use crate::screenshot;
-use crate::state::State;
+use state::State;
+use window::screenshot;
 
 /// Anybody can request a preview, so its run is limited to this many events.
 const MAX_EVENTS_PER_PREVIEW: u64 = 300_000;

@@ -15,9 +15,9 @@ use ::lessons::{Assignment, CourseFileKind, Lesson};
 use console::{CliError, Console, atomic_write};
 use rayon::prelude::*;
 use serde::Serialize;
+use window::files::{local_lessons, teachers_key};
 
 use crate::cli::EXIT_OK;
-use crate::files::{local_lessons, teachers_key};
 
 /// The number of pairs of students between whom copying is tried.
 const COPY_TRIALS: usize = 200;

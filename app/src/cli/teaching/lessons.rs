@@ -10,18 +10,18 @@ use ::lessons::{
     Assignment, CourseFileKind, Lesson, LessonFileError, LessonHandle, LessonStep, closest_match,
     unknown_word_message,
 };
+use actions::WindowLayoutMode;
 use console::{CliError, Console, atomic_write, truncate_for_error_message};
 use serde_json::json;
 use sim::kit::pluralize;
+use state::learning::lecture;
+use state::learning::lesson::find_lesson;
+use state::pages::gallery::all_gallery_failures;
+use window::files::local_lessons;
 
 use super::handout::{self, CopyRate, CourseFile};
-use crate::action::WindowLayoutMode;
 use crate::cli::runs::run_spec;
 use crate::cli::{EXIT_OK, EXIT_VIOLATION};
-use crate::files::local_lessons;
-use crate::state::learning::lecture;
-use crate::state::learning::lesson::find_lesson;
-use crate::state::pages::gallery::all_gallery_failures;
 use args::LessonCommand;
 
 /// Runs a `potholes lesson` subcommand and returns its exit code.
@@ -434,7 +434,7 @@ fn link_fragment(
             Ok(lecture::lecture_link(&lecture, lecture_layout))
         }
         (CourseFileKind::Lesson, None) => {
-            let name = crate::state::links::link_params::percent_encode(&file.name);
+            let name = state::links::link_params::percent_encode(&file.name);
             Ok(format!(
                 "lesson={name}&text={}",
                 link_encoding::encode_text_for_url(&file.students_text(out)?)

@@ -14,16 +14,16 @@ use ::lessons::CourseFileKind;
 use ::lessons::format::text_decoding::decode_program_file;
 use ::lessons::library::folder::{COURSE_FILE_NAME, is_sibling_markdown_name};
 use console::{CliError, Console};
+use drawing::widgets::qr::{self, QUIET_ZONE_MODULES};
 use gradebook::submissions::SubmissionCollector;
 use server::{GeneratedResponse, PageRequest, ResponseGenerator, Server, StaticFiles, Website};
+use state::learning::user_lessons::UserLessonContent;
+use state::links::link_params::percent_encode;
+use window::files::{local_lessons, web_app};
 
 use super::link_previews;
 use crate::cli::EXIT_OK;
 use crate::cli::runs::run_spec;
-use crate::files::{local_lessons, web_app};
-use crate::state::learning::user_lessons::UserLessonContent;
-use crate::state::links::link_params::percent_encode;
-use crate::widgets::qr::{self, QUIET_ZONE_MODULES};
 use args::ServeArgs;
 
 /// How often the server checks for Ctrl-C.
@@ -275,7 +275,7 @@ mod tests {
     fn a_teachers_file_in_the_web_apps_folder_is_served_without_its_secrets() {
         let folder = tempfile::tempdir().unwrap();
         let text = "---\ntitle: T\nlab: raft\ngoal: down(n2)\nsolution: 2s crash n2\n---\nStop n2.\n";
-        let text = crate::files::teachers_key::with_new_key(text).unwrap();
+        let text = window::files::teachers_key::with_new_key(text).unwrap();
         let respond = build_response_generator(StaticFiles::in_folder(folder.path()), Vec::new(), false);
 
         for (name, saved, expected) in [

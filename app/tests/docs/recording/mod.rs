@@ -11,9 +11,9 @@ use eframe::egui::emath::easing;
 use eframe::egui::{Event, Modifiers, PointerButton, Pos2, Rect, Vec2, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
-use potholes::App;
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
+use state::State;
+use state::storage::saved_state::SavedState;
+use window::App;
 
 use apng::Animation;
 use renderer::PointerRenderer;
@@ -43,7 +43,7 @@ impl Recorder {
             .with_render_cursor(false)
             .renderer(PointerRenderer::default())
             .build_eframe(|cc| {
-                potholes::theme::install_theme(&cc.egui_ctx);
+                drawing::theme::install_theme(&cc.egui_ctx);
                 App::from_state(State::restore(SavedState::default()))
             });
         Self { window, pointer: POINTER_START, frames: 0, animation }

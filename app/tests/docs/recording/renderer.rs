@@ -1,10 +1,10 @@
 //! Renders a test window with its mouse pointer, which the operating system would normally draw.
 
+use drawing::raster::SoftwareRenderer;
+use drawing::theme::palette_of;
 use eframe::egui::epaint::ClippedShape;
 use eframe::egui::{Color32, Context, FullOutput, PointerState, Shape, Stroke, TexturesDelta, vec2};
 use image::RgbaImage;
-use potholes::raster::SoftwareRenderer;
-use potholes::theme::palette_of;
 
 #[derive(Default)]
 pub struct PointerRenderer(SoftwareRenderer);

@@ -2,15 +2,15 @@
 
 use std::sync::LazyLock;
 
+use actions::command::Command;
+use actions::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers};
 use egui_kittest::kittest::Queryable;
-use potholes::action::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
-use potholes::command::Command;
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
 use run::Run;
 use run::search::failure_search::SearchGoal;
+use state::State;
+use state::storage::saved_state::SavedState;
 
 use super::{Window, act, finish_search, open, press, shows};
 

@@ -1,11 +1,11 @@
 //! A story's fix is offered side by side only if it fixes the run.
 
+use actions::{SidePanelTab, UiAction};
 use egui_kittest::kittest::Queryable;
-use potholes::action::{SidePanelTab, UiAction};
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
 use run::{Playback, Run};
 use sim::RunPosition;
+use state::State;
+use state::storage::saved_state::SavedState;
 
 use super::{Window, act, open, press, shows};
 

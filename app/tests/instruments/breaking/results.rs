@@ -1,7 +1,7 @@
 //! What a search is about, and what counts as a pass.
 
+use actions::{RunEdit, UiAction, ViolationSearchAction};
 use egui_kittest::kittest::Queryable;
-use potholes::action::{RunEdit, UiAction, ViolationSearchAction};
 use run::Run;
 use sim::command::parse_command;
 

@@ -99,7 +99,7 @@ fn an_experiment_is_set_aside_and_can_be_reopened() {
 #[test]
 fn a_question_waits_for_its_own_run() {
     let mut window = window_at(LAPTOP, "lock-expired", 2, false);
-    apply(&mut window, UiAction::Edit(potholes::action::RunEdit::Seed(99)));
+    apply(&mut window, UiAction::Edit(actions::RunEdit::Seed(99)));
     assert!(says(&window, CHANGED) && !says(&window, "It overwrites Tom's shift"));
 
     press(&mut window, "Show the lesson's run");

@@ -1,8 +1,8 @@
 //! The debugger's layout: how it opens, its keyboard, its links, and the failure that it keeps within reach.
 
+use actions::{RunEdit, ViolationSearchAction};
 use eframe::egui::{MouseWheelSource, MouseWheelUnit, Rect, TouchPhase};
 use egui_kittest::kittest::NodeT;
-use potholes::action::{RunEdit, ViolationSearchAction};
 
 use super::*;
 

@@ -1,9 +1,9 @@
 //! The lesson on the debugger, followed by its own instructions.
 
+use actions::{LessonAction, UiAction};
 use egui_kittest::kittest::Queryable;
-use potholes::action::{LessonAction, UiAction};
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
+use state::State;
+use state::storage::saved_state::SavedState;
 
 use super::{LAPTOP, Window, harness, settle};
 

@@ -3,10 +3,10 @@
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers, MouseWheelSource, MouseWheelUnit, TouchPhase, Vec2, vec2};
 use egui_kittest::kittest::Queryable;
-use potholes::state::State;
-use potholes::state::storage::saved_state::SavedState;
 use run::Playback;
 use sim::{RunPosition, Time};
+use state::State;
+use state::storage::saved_state::SavedState;
 
 use super::{LAPTOP, PHONE, Window, harness, settle};
 
@@ -189,7 +189,7 @@ fn values_move_with_their_lines_when_the_draft_is_edited() {
 fn a_step_of_the_story_opens_the_debugger_there() {
     let mut window = at_failure(LAPTOP);
     press(&mut window, Modifiers::SHIFT, Key::D);
-    let verdict = potholes::action::UiAction::ShowTab(potholes::action::SidePanelTab::Verdict);
+    let verdict = actions::UiAction::ShowTab(actions::SidePanelTab::Verdict);
     window.state_mut().state_mut().apply_action(verdict);
     settle(&mut window);
     assert!(!has(&window, "Step over"));

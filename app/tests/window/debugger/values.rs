@@ -2,12 +2,12 @@
 
 use super::{LAPTOP, PHONE, Window, harness, settle};
 use crate::instruments::lab;
+use actions::{RunEdit, Selection, SidePanelTab, UiAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Modifiers, Shape, Vec2, vec2};
 use egui_kittest::kittest::Queryable;
-use potholes::action::{RunEdit, Selection, SidePanelTab, UiAction};
-use potholes::state::State;
 use sim::{ActorId, MessageId, RunPosition, Time};
+use state::State;
 
 /// Every 100 ms, n1 appends an entry on line 11 and sends it to n2, which keeps another.
 const PROGRAM: &str = "from potholes import *

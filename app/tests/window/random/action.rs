@@ -2,8 +2,8 @@
 
 use std::fmt;
 
+use actions::command::Command;
 use eframe::egui::accesskit::Role;
-use potholes::command::Command;
 
 /// A control, as a screen reader would name it.
 #[derive(Clone, Debug, PartialEq)]

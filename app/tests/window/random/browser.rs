@@ -158,7 +158,7 @@ impl Browser {
             }
             Action::Type(edit, number) => self.type_program(*edit, *number)?,
             Action::Shortcut(command) => {
-                let shortcut = potholes::shortcuts::shortcuts(*command).next()?;
+                let shortcut = drawing::shortcuts::shortcuts(*command).next()?;
                 self.drop_focus();
                 self.press(shortcut.modifiers, shortcut.logical_key);
             }

@@ -1,7 +1,7 @@
 //! Chooses where the learner starts, and what they do next.
 
-use potholes::state::pages::gallery;
 use sim::environment::random::{KeyedRng, RandomPurpose};
+use state::pages::gallery;
 
 use super::action::{Action, Control, Edit, Point};
 use super::browser::Browser;
@@ -107,7 +107,7 @@ impl Chooser {
                 70..75 => {
                     let with_keys = Command::ALL
                         .iter()
-                        .filter(|command| potholes::shortcuts::shortcuts(**command).next().is_some());
+                        .filter(|command| drawing::shortcuts::shortcuts(**command).next().is_some());
                     self.pick(with_keys.copied()).map(Action::Shortcut)
                 }
                 75..79 => self.pick([Command::Undo, Command::Undo, Command::Redo]).map(Action::Shortcut),

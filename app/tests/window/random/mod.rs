@@ -13,7 +13,7 @@ mod sight;
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use potholes::action::ViolationSearchAction;
+use actions::ViolationSearchAction;
 
 use super::*;
 use action::{Action, Control, Edit};

@@ -82,7 +82,7 @@ fn explanation_error(run: Run, pothole: &str) -> Option<String> {
 #[test]
 fn every_gallery_violation_names_its_decisive_step() {
     let mut told = 0;
-    let files = std::fs::read_dir(root().join("app/gallery")).unwrap();
+    let files = std::fs::read_dir(root().join("app/state/gallery")).unwrap();
     let paths: std::collections::BTreeSet<_> = files.map(|file| file.unwrap().path()).collect();
     for path in every_nth_unless_deep(paths, 16) {
         let text = std::fs::read_to_string(&path).unwrap();
@@ -120,7 +120,7 @@ fn every_pothole_has_a_verified_decisive_step() {
 /// The first violation here is an invariant's. The explanation of the client's empty read must name the same step.
 #[test]
 fn figure_8_is_explained_by_the_commit_of_an_old_term_entry() {
-    let text = std::fs::read_to_string(root().join("app/gallery/old-term-counted.txt")).unwrap();
+    let text = std::fs::read_to_string(root().join("app/state/gallery/old-term-counted.txt")).unwrap();
     let run = Run::parse(&text[text.find("potholes 1").unwrap()..], catalog::LABS).unwrap().run;
     let end = run.end;
     let mut playback = Playback::new(run);

@@ -21,7 +21,7 @@ pub(crate) fn parse(text: &str) -> Run {
 }
 
 fn gallery(name: &str) -> Run {
-    parse(&read(&format!("app/gallery/{name}.txt")))
+    parse(&read(&format!("app/state/gallery/{name}.txt")))
 }
 
 pub(crate) fn harm_of(run: &Run) -> Option<Harm> {
@@ -213,7 +213,8 @@ fn reruns_confirm_the_story_of_every_pothole() {
 
 #[test]
 fn reruns_confirm_every_gallery_story_and_its_fix() {
-    let files = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../app/gallery")).unwrap();
+    let files =
+        std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../app/state/gallery")).unwrap();
     let names: std::collections::BTreeSet<_> = files.map(|file| file.unwrap().path()).collect();
     let mut wrong = Vec::new();
     for path in every_nth_unless_deep(names, 8) {

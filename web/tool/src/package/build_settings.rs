@@ -84,7 +84,7 @@ mod tests {
 
     #[test]
     fn the_app_reads_the_feature_and_the_variable_that_are_set() {
-        let source = include_str!("../../../../app/src/files/web_app/embedded.rs");
+        let source = include_str!("../../../../app/window/src/files/web_app/embedded.rs");
         assert!(source.contains(&format!("feature = {FEATURE:?}")));
         assert!(source.contains(&format!("env!({LIST_VARIABLE:?})")));
     }

@@ -20,7 +20,7 @@ pub const SCENARIOS: [BrowserTestScenario; 1] = [BrowserTestScenario {
     run: marks_match_grading,
 }];
 
-pub(super) const ASSIGNMENT_FILE: &str = "app/tests/scripts/two-files.md";
+pub(super) const ASSIGNMENT_FILE: &str = "app/state/src/problems/testing/two-files.md";
 /// The timeout for the tests, one of which starts the search's workers.
 pub(super) const TESTS_TIMEOUT: Duration = Duration::from_secs(120);
 /// What the repaired program earns. It still fails the last test.

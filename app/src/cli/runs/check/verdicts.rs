@@ -2,10 +2,10 @@
 
 mod locations;
 
-use crate::text_format::{is_read_of_unwritten_value, violation_name};
 use ::check::check::{Counterexample, GuaranteeResult};
 use ::check::names::Guarantee;
 use ::run::verdict::guarantees;
+use actions::text_format::{is_read_of_unwritten_value, violation_name};
 use console::Table;
 use sim::kit::{join_as_prose_list, pluralize};
 

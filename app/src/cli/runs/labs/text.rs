@@ -244,7 +244,7 @@ fn metric_definitions_table(lab: &dyn Lab) -> Table {
         table.add_row([
             &*title,
             names.alias_or_id(NameKind::Measure, measure.id),
-            crate::number_format::spell_out_rate_unit(measure.unit),
+            actions::number_format::spell_out_rate_unit(measure.unit),
         ]);
         add_paragraph(&mut table, measure.doc);
     }

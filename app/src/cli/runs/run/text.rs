@@ -319,7 +319,7 @@ fn metric_values_table(lab: &dyn Lab, report: &RunReport) -> Table {
             &*title,
             names.alias_or_id(NameKind::Measure, id),
             &wording::format_metric_value(*value),
-            crate::number_format::spell_out_rate_unit(measure.unit),
+            actions::number_format::spell_out_rate_unit(measure.unit),
         ]);
     }
     table

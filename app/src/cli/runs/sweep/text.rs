@@ -120,7 +120,7 @@ fn metric_summary_table(lab: &dyn Lab, summary: &SweepSummary) -> Table {
             &format_metric_value(spread.p50),
             &spread.worst_one_percent_threshold().map(format_metric_value).unwrap_or_default(),
             &format_metric_value(spread.worst_value()),
-            crate::number_format::spell_out_rate_unit(measure.unit),
+            actions::number_format::spell_out_rate_unit(measure.unit),
         ]);
     }
     table

@@ -7,9 +7,9 @@ use ::lessons::CourseFileKind;
 use ::lessons::format::text_decoding::decode_text_file;
 use args::handout::AddKeyArgs;
 use console::{CliError, Console, atomic_write};
+use window::files::teachers_key;
 
 use super::{CourseFile, EXIT_OK};
-use crate::files::teachers_key;
 
 const CONSEQUENCES: &str = "
 Keep your file private, and back it up: nothing else can mark the exercises.

@@ -7,9 +7,9 @@ use ::lessons::CourseFileKind;
 use ::lessons::format::text_decoding::decode_text_file;
 use args::handout::HandoutArgs;
 use console::{CliError, Console, atomic_write};
+use window::files::local_lessons;
 
 use super::{CourseFile, EXIT_OK, MISSING_KEY};
-use crate::files::local_lessons;
 
 /// Runs `potholes handout` and returns the exit code. It writes nothing unless every file is fit for students.
 pub(crate) fn run_handout_command(args: &HandoutArgs, out: &mut Console<'_>) -> Result<u8, CliError> {

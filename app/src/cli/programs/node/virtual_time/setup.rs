@@ -7,6 +7,7 @@ use ::node::{FaultKind, FaultSchedule, FaultTargets, LatencyDistributionKind, Ru
 use ::run::Run;
 use ::run::format::api::RunRequest;
 use ::run::run::MAX_COMMANDS;
+use actions::within::Within;
 use console::CliError;
 use sim::Time;
 use sim::kit::join_with;
@@ -15,7 +16,6 @@ use yours::settings::Settings;
 
 use crate::cli::programs::external;
 use crate::cli::runs::run_spec;
-use crate::within::Within;
 use args::{NodeArgs, ProgramOptions};
 
 /// The lab's limits on the size of a cluster.

@@ -1,0 +1,131 @@
+//! Actions: the changes that the UI can request.
+//!
+//! Panels, the canvas and the timeline never change the state. They return a list of actions after painting, and `State::apply_action`
+//! carries those out.
+
+pub mod causal_filter;
+pub mod command;
+mod debug;
+pub mod fault_controls;
+mod focus;
+mod history_editor;
+pub mod icon;
+mod internal;
+mod layout;
+pub mod moves;
+pub mod number_format;
+pub mod orders;
+mod panel_actions;
+mod problem;
+mod selection;
+pub mod text_format;
+pub mod verdict;
+pub mod within;
+
+use sim::{ActorId, Command, EventId, RunPosition};
+
+pub use debug::*;
+pub use focus::TimelineAutoFitTarget;
+pub use history_editor::HistoryEditorAction;
+pub use internal::{ActionQueue, HandleDrag, InternalAction, StudyAction, TestAction, WorkAction};
+pub use layout::{AppPage, CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab, WindowLayoutMode};
+pub use layout::{ExtraPictureId, MESSAGES_TAB_ID, PictureId};
+pub use panel_actions::PictureSubject;
+pub use panel_actions::{
+    AppStateBackupAction, ComparisonAction, ComparisonVariation, ConsistencyMapAction, CustomFigureForm,
+    ExportRequest, FigureChoice, FiguresAction, ImportedHistoryAction, LectureAction, LessonAction, RunEdit,
+    RunSummaryAction, ViolationSearchAction, WhatIfAnalysisAction,
+};
+pub use problem::{ProblemAction, ProblemView};
+pub use selection::Selection;
+
+/// A change to the app's state that a UI component requests. Components return actions instead of changing the state themselves.
+#[derive(Clone, Debug, PartialEq)]
+pub enum UiAction {
+    /// Replaces the selection.
+    Select(Selection),
+    /// Adds an actor to the selection, or removes it if it is already selected.
+    Toggle(ActorId),
+    /// Applies a simulator command, such as a crash or a partition, at the current moment of the run.
+    Do(Command),
+    /// Applies a simulator command that heals a fault or turns off a deliberate bug in the lab's protocol. It is handled exactly
+    /// like `Do`.
+    Mend(Command),
+    /// Describes what the simulator command under the mouse pointer would do, without applying it. `None` ends the preview.
+    Preview(Option<Command>),
+    /// Moves playback to this position in the run.
+    Seek(RunPosition),
+    /// Seeks to the moment of an event.
+    ShowEvent(EventId),
+    /// Shows the causes of an event in the inspector.
+    OpenWhy(EventId),
+    /// Runs the simulation until this condition holds, such as `leads(n2)`. The syntax is that of the `until:` lines in lesson
+    /// files.
+    RunUntil(String),
+    /// Runs a UI command (as opposed to a simulator command), as if its keyboard shortcut had been pressed.
+    Window(command::Command),
+    /// Opens a page. `None` closes the open page.
+    Open(Option<AppPage>),
+    /// Brings a tab to the front, wherever the current layout has it.
+    ShowTab(SidePanelTab),
+    /// Shows the tab with this ID, such as `Rules`, in the panel below the cluster diagram.
+    ShowStrip(String),
+    /// Shows or hides the chart with this ID.
+    TogglePlot(String),
+    /// Starts a new run of the lab with this ID.
+    OpenLab(&'static str),
+    /// Opens a run, given either a link to it or the contents of a run file.
+    OpenText(String),
+    /// Changes the open run's inputs, such as its settings or seed, or its branches (alternative versions of the run).
+    Edit(RunEdit),
+    /// Controls the lesson.
+    Lesson(LessonAction),
+    /// Controls the figures page.
+    Figures(FiguresAction),
+    /// Opens and plays the example with this title from the gallery of well-known failures.
+    PlayFailure(&'static str),
+    /// Switches the window's layout.
+    Stage(WindowLayoutMode),
+    /// Starts an assignment on the open run, or closes the current assignment if `None`. The string describes the assignment as
+    /// URL parameters (`&task=…&goal=…`).
+    Assign(Option<String>),
+    /// Controls the side-by-side comparison of the open run with a run that uses a different setting or lab.
+    Beside(ComparisonAction),
+    /// Controls the summary that explains a run to someone who opens a link to it.
+    Tale(RunSummaryAction),
+    /// Moves to the next or previous stop of a lecture, which is a run that pauses at set times to show captions.
+    Lecture(LectureAction),
+    /// Controls the map of consistency models.
+    Models(ConsistencyMapAction),
+    /// Controls the view of an imported history.
+    History(ImportedHistoryAction),
+    /// Controls the search for a run that violates a guarantee.
+    Search(ViolationSearchAction),
+    /// Sets the playback speed as a factor of the normal speed: 0.25 is a quarter.
+    Pace(f32),
+    /// Controls the what-if analyses: comparing alternative versions of the run, and estimating when its violation became almost
+    /// inevitable.
+    Futures(WhatIfAnalysisAction),
+    /// Exports a time range of the run to a file, such as an SVG space-time diagram.
+    Export(ExportRequest),
+    /// Copies this text to the clipboard.
+    Copy(String),
+    /// Shows this confirmation message as a toast after text has been copied. It does nothing if the app has no access to a
+    /// clipboard.
+    Copied(&'static str),
+    /// Saves these bytes under this file name, or offers them as a download.
+    Save(String, Vec<u8>),
+    /// Submits the assignment to the teacher's server, under this student name.
+    HandIn(String),
+    /// Opens, saves or deletes the backup of the app's saved state. The app makes this backup when the state cannot be read or
+    /// causes a crash.
+    Aside(AppStateBackupAction),
+    /// Shows this message as a toast.
+    Say(String),
+}
+
+/// Opens the search panel and starts a search.
+pub const BREAK_IT: [UiAction; 2] = [
+    UiAction::Window(command::Command::SearchForViolation),
+    UiAction::Search(ViolationSearchAction::StartSearch),
+];

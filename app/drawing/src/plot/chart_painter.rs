@@ -1,0 +1,193 @@
+//! Painting helpers for strips and charts: text that is truncated to fit, and fills and outlines styled by [`Emphasis`].
+
+use actions::text_format::truncate_with_ellipsis;
+use eframe::egui::{
+    Align2, Color32, CornerRadius, Painter, Pos2, Rect, Shape, Stroke, StrokeKind, epaint::RectShape, pos2,
+    vec2,
+};
+use sim::view::Emphasis;
+
+use crate::canvas::labels::{LabelCache, LabelStyle};
+use crate::canvas::primitives;
+use crate::theme::{Palette, blend_colours, spacing};
+
+/// A painter with a palette and a text cache. It buffers shapes until [`ChartPainter::flush_shapes`].
+pub struct ChartPainter<'a> {
+    pub painter: Painter,
+    pub palette: &'static Palette,
+    /// The cache of laid-out text.
+    pub labels: &'a mut LabelCache,
+    /// The buffered shapes.
+    pub shapes: Vec<Shape>,
+}
+
+impl<'a> ChartPainter<'a> {
+    /// Creates a painter with an empty buffer.
+    pub fn new(painter: Painter, palette: &'static Palette, labels: &'a mut LabelCache) -> Self {
+        Self { painter, palette, labels, shapes: Vec::with_capacity(128) }
+    }
+
+    /// Paints the buffered shapes and clears the buffer.
+    pub fn flush_shapes(&mut self) {
+        self.painter.extend(std::mem::take(&mut self.shapes));
+    }
+
+    /// Paints the buffered shapes, then clips everything painted afterwards to `area`.
+    pub fn clip_to(&mut self, area: Rect) {
+        self.flush_shapes();
+        self.painter = self.painter.with_clip_rect(area.intersect(self.painter.clip_rect()));
+    }
+
+    /// Draws text with its `anchor` at `at`, and returns its rectangle.
+    pub fn draw_text(
+        &mut self,
+        at: Pos2,
+        anchor: Align2,
+        style: LabelStyle,
+        text: &str,
+        colour: Color32,
+    ) -> Rect {
+        let (shape, rect) = self.labels.anchored_text_shape(&self.painter, (at, anchor), style, text, colour);
+        self.shapes.push(shape);
+        rect
+    }
+
+    /// Like [`ChartPainter::draw_text`], but truncates the text with an ellipsis if it is wider than `max_width`.
+    pub fn draw_truncated_text(
+        &mut self,
+        at: Pos2,
+        anchor: Align2,
+        style: LabelStyle,
+        text: &str,
+        colour: Color32,
+        max_width: f32,
+    ) -> Rect {
+        let whole = self.labels.cached_galley(&self.painter, style, text).size().x;
+        if whole <= max_width {
+            return self.draw_text(at, anchor, style, text, colour);
+        }
+        let count = text.chars().count().max(1);
+        let letters = (max_width / (whole / count as f32)).floor() as usize;
+        self.draw_text(at, anchor, style, &truncate_with_ellipsis(text, letters), colour)
+    }
+
+    /// Measures the width of text, in points.
+    pub fn text_width(&mut self, style: LabelStyle, text: &str) -> f32 {
+        self.labels.cached_galley(&self.painter, style, text).size().x
+    }
+
+    /// Rounds a rectangle to whole pixels.
+    pub fn round_to_pixels(&self, rect: Rect) -> Rect {
+        primitives::round_to_pixels(rect, self.painter.pixels_per_point())
+    }
+
+    /// Draws a filled rectangle with this corner radius.
+    pub fn fill_rect(&mut self, rect: Rect, corner_radius: u8, colour: Color32) {
+        self.shapes.push(Shape::rect_filled(rect, CornerRadius::same(corner_radius), colour));
+    }
+
+    /// Draws an outline along the inside of `rect`.
+    pub fn stroke_rect(&mut self, rect: Rect, corner_radius: u8, stroke: Stroke) {
+        let round = CornerRadius::same(corner_radius);
+        self.shapes
+            .push(RectShape::new(rect, round, Color32::TRANSPARENT, stroke, StrokeKind::Inside).into());
+    }
+
+    /// Draws a dashed outline along the inside of `rect`.
+    pub fn stroke_dashed_rect(&mut self, rect: Rect, stroke: Stroke) {
+        let inner = rect.shrink(stroke.width / 2.0);
+        let corners = [
+            inner.left_top(),
+            inner.right_top(),
+            inner.right_bottom(),
+            inner.left_bottom(),
+            inner.left_top(),
+        ];
+        Shape::dashed_line_many(&corners, stroke, 3.0, 3.0, &mut self.shapes);
+    }
+
+    /// Returns the palette's colour for text with this emphasis.
+    pub fn text_colour_for_emphasis(&self, emphasis: Emphasis) -> Color32 {
+        match emphasis {
+            Emphasis::Plain | Emphasis::Divergent => self.palette.text,
+            Emphasis::Faint => self.palette.faint,
+            Emphasis::Leader => self.palette.leader,
+            Emphasis::InTransition => self.palette.candidate,
+        }
+    }
+
+    /// Draws one segment of a bar in the style for `emphasis`. Styles that must be distinguishable without colour get hatching or
+    /// an outline.
+    pub fn draw_bar_segment(&mut self, rect: Rect, emphasis: Emphasis) {
+        let palette = self.palette;
+        match emphasis {
+            Emphasis::Plain => self.fill_rect(rect, 1, palette.follower),
+            Emphasis::Faint => self.fill_rect(rect, 1, blend_colours(palette.follower, palette.canvas, 150)),
+            Emphasis::Leader => self.fill_rect(rect, 1, palette.leader),
+            Emphasis::InTransition => {
+                self.fill_rect(rect, 1, blend_colours(palette.candidate, palette.canvas, 190));
+                self.hatch_rect(rect, palette.candidate);
+                self.stroke_rect(rect, 1, Stroke::new(spacing::HAIRLINE_WIDTH, palette.candidate));
+            }
+            Emphasis::Divergent => self.stroke_rect(rect, 1, Stroke::new(spacing::LINE_WIDTH, palette.text)),
+        }
+    }
+
+    /// Fills `rect` with diagonal lines that rise to the right, six points apart.
+    pub fn hatch_rect(&mut self, rect: Rect, colour: Color32) {
+        if rect.width() < 2.0 || rect.height() < 2.0 || rect.width() > 4_000.0 {
+            return;
+        }
+        let stroke = Stroke::new(spacing::HAIRLINE_WIDTH, colour);
+        let first = ((rect.left() - rect.height()) / 6.0).floor() * 6.0;
+        let mut x = first;
+        while x < rect.right() {
+            // The line runs from the bottom edge at x to the top edge at x + height, clipped to the rectangle.
+            let (from, to) = (x.max(rect.left()), (x + rect.height()).min(rect.right()));
+            if to > from {
+                let y = |at: f32| rect.bottom() - (at - x);
+                self.shapes.push(Shape::line_segment([pos2(from, y(from)), pos2(to, y(to))], stroke));
+            }
+            x += 6.0;
+        }
+    }
+
+    /// Draws a dashed line segment.
+    pub fn draw_dashed_line(&mut self, line: [Pos2; 2], stroke: Stroke) {
+        Shape::dashed_line_many(&line, stroke, 5.0, 4.0, &mut self.shapes);
+    }
+
+    /// Draws a row's name with its right edge at `at`, truncated to `max_width`. Returns its rectangle.
+    pub fn draw_row_label(&mut self, at: Pos2, name: &str, selected: bool, max_width: f32) -> Rect {
+        let colour = if selected { self.palette.act } else { self.palette.soft };
+        let style =
+            LabelStyle::proportional(crate::theme::TextSize::Label, crate::theme::FontWeight::Semibold);
+        self.draw_truncated_text(at, Align2::RIGHT_CENTER, style, name, colour, max_width)
+    }
+}
+
+/// The vertices of a marker centred on `centre`. `shape_index` cycles through diamond, triangle and square.
+pub fn series_marker_vertices(shape_index: usize, centre: Pos2, half_size: f32) -> Vec<Pos2> {
+    match shape_index % 3 {
+        0 => vec![
+            centre + vec2(0.0, -half_size),
+            centre + vec2(half_size, 0.0),
+            centre + vec2(0.0, half_size),
+            centre + vec2(-half_size, 0.0),
+        ],
+        1 => vec![
+            centre + vec2(-half_size, -half_size),
+            centre + vec2(half_size, -half_size),
+            centre + vec2(0.0, half_size),
+        ],
+        _ => {
+            let half_size = half_size * 0.8;
+            vec![
+                centre + vec2(-half_size, -half_size),
+                centre + vec2(half_size, -half_size),
+                centre + vec2(half_size, half_size),
+                centre + vec2(-half_size, half_size),
+            ]
+        }
+    }
+}

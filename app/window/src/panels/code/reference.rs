@@ -1,0 +1,246 @@
+//! The language references: `web/manual/python.md` and `web/manual/rhai.md`.
+//!
+//! The files use a subset of Markdown: headings, paragraphs, lists, code blocks and tables, with inline code, bold text and links.
+
+use actions::command::Command;
+use actions::icon::Icon;
+use drawing::shortcuts::localize_shortcuts;
+use drawing::theme::{self, FontWeight, TextSize, spacing};
+use drawing::widgets;
+use eframe::egui::text::{LayoutJob, TextFormat};
+use eframe::egui::{Align, Frame, Key, Label, Layout, Modifiers, ScrollArea, Ui, vec2};
+use sim::lab::code::Language;
+use state::downloads::{DownloadableText, text_file};
+
+use crate::panels::loading;
+
+const PYTHON_REFERENCE: DownloadableText = text_file!("reference/python.txt");
+const RHAI_REFERENCE: DownloadableText = text_file!("reference/rhai.txt");
+/// The languages that a table can compare with Rhai, in the order of its columns.
+const COMPARISON_TABLE_LANGUAGES: [&str; 2] = ["Python", "JavaScript"];
+/// The minimum page width, in points, at which the reference compares Rhai with both other languages side by side. A narrower
+/// page shows one at a time.
+const MIN_WIDTH_FOR_FULL_COMPARISON: f32 = 680.0;
+const MAX_PAGE_WIDTH: f32 = 900.0;
+
+#[derive(Debug, PartialEq)]
+enum MarkdownBlock {
+    Heading(String),
+    Paragraph(String),
+    Code(String),
+    /// Rows of cells. The first row is the header.
+    Table(Vec<Vec<String>>),
+}
+
+/// The state of the reference page for the languages in which learners write node programs.
+#[derive(Default)]
+pub(crate) struct LanguageReferencePage {
+    shows_rhai: bool,
+    blocks: Vec<MarkdownBlock>,
+    /// The language to compare with Rhai when the page is too narrow to show both, as an index into
+    /// [`COMPARISON_TABLE_LANGUAGES`].
+    compared_language_index: usize,
+}
+
+impl LanguageReferencePage {
+    /// Chooses the language that the page describes.
+    pub fn select(&mut self, language: Language) {
+        self.shows_rhai = language == Language::Rhai;
+        self.blocks.clear();
+    }
+
+    /// Shows the page. Returns whether the reader closed it.
+    pub fn show(&mut self, ui: &mut Ui) -> bool {
+        ui.set_max_width(ui.available_width().min(MAX_PAGE_WIDTH));
+        let mut is_closed =
+            !ui.text_edit_focused() && ui.input_mut(|input| input.consume_key(Modifiers::NONE, Key::Escape));
+        ui.horizontal(|ui| {
+            let width = ui.available_width() - theme::control_height(ui) - spacing::STANDARD_GAP;
+            ui.allocate_ui(vec2(width, 0.0), |ui| {
+                ui.add(Label::new(theme::title_text(Command::ShowRhaiReference.entry().label)).wrap())
+            });
+            ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
+                is_closed |= widgets::icon_button(ui, Icon::Close, "Close the reference", "Esc").clicked();
+            });
+        });
+        if !loading::check_downloaded_or_show_status(ui, "the reference") {
+            return is_closed;
+        }
+        if let Some(index) =
+            widgets::tab_bar(ui, &["Python nodes", "Rhai nodes"], usize::from(self.shows_rhai))
+        {
+            self.select([Language::Python, Language::Rhai][index]);
+        }
+        let (language, reference) = if self.shows_rhai {
+            (Language::Rhai, RHAI_REFERENCE)
+        } else {
+            (Language::Python, PYTHON_REFERENCE)
+        };
+        if self.blocks.is_empty() {
+            self.blocks = parse_markdown(reference.text());
+        }
+        let is_narrow = self.shows_rhai && ui.available_width() < MIN_WIDTH_FOR_FULL_COMPARISON;
+        if is_narrow {
+            self.compared_language_index =
+                widgets::segmented_control(ui, &COMPARISON_TABLE_LANGUAGES, self.compared_language_index)
+                    .unwrap_or(self.compared_language_index);
+        }
+        let hidden_column = is_narrow.then(|| COMPARISON_TABLE_LANGUAGES[1 - self.compared_language_index]);
+        let target = self.pick_heading_from_contents(ui);
+        let height = ui.available_height();
+        ScrollArea::vertical().id_salt(language.name()).auto_shrink(false).animated(false).show(ui, |ui| {
+            if !ui.text_edit_focused() {
+                crate::panels::pages::scroll_by_keys(ui, height);
+            }
+            ui.set_max_width(ui.available_width() - spacing::STANDARD_GAP);
+            for (index, block) in self.blocks.iter().enumerate() {
+                ui.add_space(spacing::TIGHT_GAP);
+                if target == Some(index) {
+                    ui.scroll_to_cursor(Some(Align::Min));
+                }
+                show_block(ui, block, language, hidden_column);
+            }
+        });
+        is_closed
+    }
+
+    /// Shows a link to each section. Returns the index of the heading whose link was clicked.
+    fn pick_heading_from_contents(&self, ui: &mut Ui) -> Option<usize> {
+        let mut target = None;
+        ScrollArea::horizontal().id_salt("contents").show(ui, |ui| {
+            ui.horizontal(|ui| {
+                ui.set_max_width(2.0 * MAX_PAGE_WIDTH);
+                ui.spacing_mut().item_spacing.x = spacing::WIDE_GAP;
+                for (index, block) in self.blocks.iter().enumerate() {
+                    if matches!(block, MarkdownBlock::Heading(title) if widgets::text_link(ui, title).clicked()) {
+                        target = Some(index);
+                    }
+                }
+            });
+        });
+        target
+    }
+}
+
+/// Shows one Markdown block of a reference, such as a paragraph or a table. `hidden_column` is the header of a
+/// table column to leave out.
+fn show_block(ui: &mut Ui, block: &MarkdownBlock, language: Language, hidden_column: Option<&str>) {
+    let palette = theme::palette(ui);
+    match block {
+        MarkdownBlock::Heading(title) => {
+            ui.add_space(spacing::STANDARD_GAP);
+            ui.label(theme::subtitle_text(title));
+        }
+        MarkdownBlock::Paragraph(text) => {
+            ui.label(format_inline_markdown(ui, text, FontWeight::Regular));
+        }
+        MarkdownBlock::Code(code) => {
+            let frame = Frame::new().fill(palette.canvas).stroke(theme::divider_stroke(ui));
+            frame.corner_radius(spacing::CONTROL_CORNER_RADIUS).inner_margin(spacing::STANDARD_GAP).show(
+                ui,
+                |ui| {
+                    ui.set_min_width(ui.available_width());
+                    ui.add(Label::new(widgets::highlight(code, language, palette)).selectable(true));
+                },
+            );
+        }
+        MarkdownBlock::Table(rows) => {
+            let Some(header) = rows.first() else { return };
+            let columns: Vec<usize> =
+                (0..header.len()).filter(|column| Some(&*header[*column]) != hidden_column).collect();
+            for (index, row) in rows.iter().enumerate() {
+                let weight = if index == 0 { FontWeight::Semibold } else { FontWeight::Regular };
+                ui.columns(columns.len(), |cells| {
+                    for (ui, column) in cells.iter_mut().zip(&columns) {
+                        let text =
+                            format_inline_markdown(ui, row.get(*column).map_or("", String::as_str), weight);
+                        ui.vertical(|ui| ui.add(Label::new(text).selectable(true)));
+                    }
+                });
+                ui.painter().hline(
+                    ui.max_rect().x_range(),
+                    ui.cursor().top() - 2.0,
+                    theme::divider_stroke(ui),
+                );
+            }
+        }
+    }
+}
+
+/// Formats text that may contain `code` and **bold** spans. Code that contains backticks is delimited by two of them.
+fn format_inline_markdown(ui: &Ui, text: &str, weight: FontWeight) -> LayoutJob {
+    let mut job = LayoutJob::default();
+    let mut append = |text: &str, font_id| {
+        let (color, line_height) = (theme::palette(ui).text, Some(TextSize::Secondary.line_height()));
+        job.append(text, 0.0, TextFormat { font_id, color, line_height, ..TextFormat::default() });
+    };
+    let mut is_bold = false;
+    for (index, span) in text.split(if text.contains("``") { "``" } else { "`" }).enumerate() {
+        if index % 2 == 1 {
+            append(span.trim(), theme::mono_font(TextSize::Secondary));
+            continue;
+        }
+        for (index, words) in span.split("**").enumerate() {
+            is_bold ^= index > 0;
+            append(
+                &localize_shortcuts(ui.ctx(), words),
+                theme::text_font(TextSize::Body, if is_bold { FontWeight::Semibold } else { weight }),
+            );
+        }
+    }
+    job
+}
+
+fn parse_markdown(source: &str) -> Vec<MarkdownBlock> {
+    let mut blocks = Vec::new();
+    let mut lines = source.lines().peekable();
+    while let Some(line) = lines.next() {
+        if let Some(title) = line.strip_prefix("## ") {
+            blocks.push(MarkdownBlock::Heading(title.replace('`', "")));
+        } else if line.starts_with("```") {
+            let code: Vec<&str> = lines.by_ref().take_while(|line| *line != "```").collect();
+            blocks.push(MarkdownBlock::Code(code.join("\n")));
+        } else if !line.is_empty() && !line.starts_with("# ") {
+            let mut group = vec![line];
+            group.extend(std::iter::from_fn(|| {
+                lines.next_if(|line| !line.is_empty() && !is_list_item(line)).map(str::trim)
+            }));
+            blocks.push(if line.starts_with('|') {
+                MarkdownBlock::Table(
+                    group.into_iter().filter(|row| !row.starts_with("|-")).map(parse_table_row).collect(),
+                )
+            } else {
+                let text = without_link_targets(&group.join(" "));
+                MarkdownBlock::Paragraph(
+                    text.strip_prefix("- ").map(|item| format!("• {item}")).unwrap_or(text),
+                )
+            });
+        }
+    }
+    blocks
+}
+
+fn is_list_item(line: &str) -> bool {
+    line.starts_with("- ") || line.split_once(". ").is_some_and(|(number, _)| number.parse::<u8>().is_ok())
+}
+
+/// Replaces each `[words](target)` with its words, because the targets are files in the repository.
+fn without_link_targets(mut text: &str) -> String {
+    let mut plain = String::new();
+    while let Some((before, after)) = text.split_once("](")
+        && let Some((before, words)) = before.rsplit_once('[')
+        && let Some((_, rest)) = after.split_once(')')
+    {
+        plain.extend([before, words]);
+        text = rest;
+    }
+    plain + text
+}
+
+/// The cells of a table row. A bar inside a cell is escaped with a backslash.
+fn parse_table_row(row: &str) -> Vec<String> {
+    row.trim_matches('|').split(" | ").map(|cell| cell.trim().replace("\\|", "|")).collect()
+}
+
+#[cfg(test)]
+mod tests;
