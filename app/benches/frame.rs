@@ -278,7 +278,7 @@ fn whole_window_9_nodes_200_messages(bencher: Bencher<'_, '_>, busy: bool) {
     let at = Time::millis(6_000);
     let settings: &[&str] = if busy { BUSY } else { &[] };
     let mut app = window_at(settings, &["4s link all delay 2s"], at, at);
-    let flights = app.state().playback.view().flights.len();
+    let flights = app.state().playback.view().in_flight.len();
     assert!(flights >= 200, "only {flights} messages are under way");
     frames(bencher, |ui| app.run_frame(ui));
 }
@@ -391,7 +391,7 @@ fn the_desk(bencher: Bencher<'_, '_>) {
         part(ui, 348.0, &mut |ui| {
             canvas.show(ui, canvas::CanvasInputs::new(&view, &story, &Selection::None));
         });
-        if let Some(strip) = view.strips.first() {
+        if let Some(strip) = view.state_panels.first() {
             part(ui, 140.0, &mut |ui| {
                 panel.show(ui, strip::LabViewPanelInputs::without_tabs(strip, &Selection::None, "term"));
             });

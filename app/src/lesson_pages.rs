@@ -5,7 +5,7 @@ mod illustration;
 
 use std::fmt::Write;
 
-use actions::{LessonAction, UiAction};
+use actions::{Action, LessonAction};
 use lessons::condition::ConditionEventWindow;
 use lessons::format::notes::Note;
 use lessons::format::prose::{Paragraph, RenderedProseSpan};
@@ -274,7 +274,7 @@ fn ending(lesson: &Lesson) -> String {
 /// Says which step's recorded solution does not complete it.
 pub fn lesson_page(lesson: &Lesson, base_url: &str) -> Result<Vec<PageFile>, String> {
     let mut state = State::new(Playback::new(Run::new(catalog::LABS[0])), SavedState::default());
-    state.apply_action(UiAction::Lesson(LessonAction::Begin(lesson.id.clone())));
+    state.apply_action(Action::Lesson(LessonAction::Begin(lesson.id.clone())));
     let mut app = App::from_state(state);
 
     let preview_name = format!("lesson-{}-1.png", lesson.id);
@@ -287,7 +287,7 @@ pub fn lesson_page(lesson: &Lesson, base_url: &str) -> Result<Vec<PageFile>, Str
             files.push((preview_name.clone(), illustration::preview(&mut app)));
         }
         if number < lesson.steps.len() {
-            app.state_mut().apply_action(UiAction::Lesson(LessonAction::NextStep));
+            app.state_mut().apply_action(Action::Lesson(LessonAction::NextStep));
         }
     }
     body += &ending(lesson);

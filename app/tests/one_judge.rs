@@ -3,7 +3,7 @@
 #[path = "../../lessons/tests/support/repairs.rs"]
 mod repairs;
 
-use actions::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
+use actions::{Action, RunEdit, SidePanelTab, ViolationSearchAction};
 use lessons::assignment::format::includes;
 use lessons::assignment::format::practice::{built_in_problems, built_in_text};
 use lessons::assignment::format::scenarios::Requirement;
@@ -49,15 +49,15 @@ fn mark_in(report: &Value) -> Mark {
 
 /// Presses “Test”, and waits for a verdict.
 fn test_in_window(state: &mut State) {
-    state.apply_action(UiAction::ShowTab(SidePanelTab::CodeEditor));
-    state.apply_action(UiAction::Search(ViolationSearchAction::StartSearch));
+    state.apply_action(Action::ShowTab(SidePanelTab::CodeEditor));
+    state.apply_action(Action::Search(ViolationSearchAction::StartSearch));
     let is_testing = |state: &State| {
         state.search.is_running() || state.assignment.as_ref().is_some_and(|open| open.is_being_graded())
     };
     while state.tick(0.1) || is_testing(state) {
         // Shrinking a failure cannot change the verdict.
         if state.search.latest_search().is_some_and(|search| search.smallest_failing_run().is_some()) {
-            state.apply_action(UiAction::Search(ViolationSearchAction::StopSearch));
+            state.apply_action(Action::Search(ViolationSearchAction::StopSearch));
         }
         testkit::sleep_between_polls();
     }
@@ -81,13 +81,13 @@ fn agreed_mark(text: &str, program: &str, case: &str) -> Mark {
 
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(Assignment::parse("task.md", &assignment.text).unwrap());
-    state.apply_action(UiAction::Open(None));
-    state.apply_action(UiAction::Edit(RunEdit::Code(program.to_owned())));
+    state.apply_action(Action::Open(None));
+    state.apply_action(Action::Edit(RunEdit::Code(program.to_owned())));
     state.pause_playback();
     test_in_window(&mut state);
     if assignment.goal.is_some() && !assignment.is_repair() {
         // The learner has to watch the run reach its goal.
-        state.apply_action(UiAction::Seek(RunPosition::end_of(state.playback.run().end)));
+        state.apply_action(Action::Seek(RunPosition::end_of(state.playback.run().end)));
         state.run_frames_until_idle();
     }
     std::fs::write(folder.file("link.txt"), format!("#{}", state.submission_link())).unwrap();
@@ -133,8 +133,8 @@ fn a_missed_goal_is_explained_like_an_unmet_requirement() {
     let repair = repairs::repairs(repairs::WRONG).find(|repair| repair.name == "gives-up-at-once").unwrap();
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(repair.assignment());
-    state.apply_action(UiAction::Open(None));
-    state.apply_action(UiAction::Edit(RunEdit::Code(repair.program())));
+    state.apply_action(Action::Open(None));
+    state.apply_action(Action::Edit(RunEdit::Code(repair.program())));
     state.pause_playback();
     test_in_window(&mut state);
 

@@ -32,7 +32,7 @@ fn the_window_and_the_command_line_lead_with_the_same_sentence() {
         let json: Value = serde_json::from_str(&say_if(&["replay", &link, "--json"], false).out).unwrap();
         let steps =
             json["story"]["steps"].as_array().unwrap().iter().map(|step| step["text"].as_str().unwrap());
-        assert!(steps.eq(window.chapters.iter().map(|step| step.told.as_str())), "{}", failure.title);
+        assert!(steps.eq(window.chapters.iter().map(|step| step.description.as_str())), "{}", failure.title);
         let badge = VerdictHeadline::for_playback(&state.playback);
         assert_ne!(badge.verdict, Verdict::Holds, "{}", failure.title);
         if badge.verdict != Verdict::Undecided {

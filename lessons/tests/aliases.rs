@@ -173,7 +173,7 @@ fn a_lesson_may_be_written_with_aliases() {
         until: lost(c1, n2, unlock) and fact(granted)\n";
     let lesson = || Lesson::parse("t.md", text).unwrap();
     let checked = check::check_lesson(lesson());
-    assert!(checked.has_passed() && checked.steps == 4, "{:?}", checked.wrong);
+    assert!(checked.has_passed() && checked.steps == 4, "{:?}", checked.problems);
     assert!(warnings::lesson_warnings(lesson()).is_empty());
 }
 

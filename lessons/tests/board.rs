@@ -16,7 +16,7 @@ fn example(title: &str) -> String {
 fn lesson_problems(text: &str) -> Vec<(usize, String)> {
     match Lesson::parse("t.md", text) {
         Ok(lesson) => {
-            let wrong = check::check_lesson_allowing_redundant_actions(lesson).wrong;
+            let wrong = check::check_lesson_allowing_redundant_actions(lesson).problems;
             wrong.into_iter().map(|problem| (problem.line, problem.reason)).collect()
         }
         Err(error) => vec![(error.line, error.reason)],

@@ -41,7 +41,7 @@ fn assert_one(problems: &[LessonProblem], line: usize, words: &str) {
 
 #[track_caller]
 fn assert_clean(report: &LessonCheckReport) {
-    assert!(report.wrong.is_empty() && report.warnings.is_empty(), "{report:?}");
+    assert!(report.problems.is_empty() && report.warnings.is_empty(), "{report:?}");
 }
 
 #[test]
@@ -60,7 +60,7 @@ fn a_misspelt_scene_option_is_an_error_but_the_lesson_opens() {
     ] {
         let lesson = parse(&source(PAXOS, "", &format!("scene: {figure}\n{PROPOSE}")));
         assert_eq!(check::check_referenced_names(&lesson), [], "this would keep it from opening");
-        assert_one(&check::check_lesson_allowing_redundant_actions(lesson).wrong, FIRST_LINE, words);
+        assert_one(&check::check_lesson_allowing_redundant_actions(lesson).problems, FIRST_LINE, words);
     }
 
     assert_clean(&report(PAXOS, "", &format!("scene: messages key=list slot=1\n{PROPOSE}")));
@@ -110,15 +110,15 @@ fn a_long_wait_lasts_its_full_time_or_is_an_error() {
         format!("first: wait {wait}\ndo: crash n1\nuntil: down(n1)\nthen: After [{said}](= did(crash, n1)).")
     };
     assert_clean(&report(RAFT, "", &step("45s", "45.0 s")));
-    assert_one(&report(RAFT, "", &step("45s", "30.0 s")).wrong, 9, "45.0 s");
-    assert_one(&report(RAFT, "", &step("20m", "30.0 s")).wrong, 5, "the limit is");
+    assert_one(&report(RAFT, "", &step("45s", "30.0 s")).problems, 9, "45.0 s");
+    assert_one(&report(RAFT, "", &step("20m", "30.0 s")).problems, 5, "the limit is");
 }
 
 #[test]
 fn an_action_that_cannot_do_what_it_says_is_an_error() {
     let found = |actions: &str| report(RAFT, "", &format!("first: wait 1ms; {actions}\n{QUESTION}"));
-    assert_one(&found("drop next 1 n1->n2 apend").wrong, 5, "did you mean “append”");
-    assert_one(&found("moves on; wait 45s").wrong, 5, "time stands still");
+    assert_one(&found("drop next 1 n1->n2 apend").problems, 5, "did you mean “append”");
+    assert_one(&found("moves on; wait 45s").problems, 5, "time stands still");
     assert_clean(&found("moves on; moves off; drop next 1 n1->n2 AppendEntries; wait 1s"));
 }
 
@@ -156,7 +156,7 @@ fn a_program_that_raises_an_error_gets_a_warning() {
     let crashing = echo_program("self.missing += 1");
 
     let found = report(PYTHON, &crashing, &format!("No guarantee is violated.\n{step}"));
-    assert_eq!(found.wrong, []);
+    assert_eq!(found.problems, []);
     assert_one(&found.warnings, 11, "AttributeError");
 
     assert_clean(&report(PYTHON, &crashing, &format!("{step} and broken(no-program-errors)")));
@@ -208,7 +208,7 @@ fn conditions_accept_the_constants_of_python() {
     assert_clean(&report(PYTHON, &program, step));
 
     // The controls are not blamed for a wrong condition.
-    assert_one(&report(PYTHON, &program, &step.replace("True", "Tru")).wrong, 15, "was not met");
+    assert_one(&report(PYTHON, &program, &step.replace("True", "Tru")).problems, 15, "was not met");
 }
 
 #[test]
@@ -226,10 +226,10 @@ fn a_reply_shows_the_value_that_was_checked() {
 #[test]
 fn a_search_that_tests_nothing_and_a_wrong_name_in_a_hint_are_errors() {
     let step = "first: wait 1s\ndo: program echo; search 1; echo c1 hello\nuntil: answered(c1)";
-    assert_one(&report(PYTHON, &echo_program("pass"), step).wrong, 13, "undecided");
+    assert_one(&report(PYTHON, &echo_program("pass"), step).problems, 13, "undecided");
 
     let hint = format!("{PROPOSE}\nhint 0s: So far, [3](= sucesses(*)).");
-    assert_one(&report(PAXOS, "", &hint).wrong, 5, "“successes”");
+    assert_one(&report(PAXOS, "", &hint).problems, 5, "“successes”");
 }
 
 #[test]

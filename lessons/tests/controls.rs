@@ -49,7 +49,7 @@ fn assert_rejected(from: &str, to: &str, line: usize, words: &str) {
     let problems: Vec<(usize, String)> = match Lesson::parse("t.md", &LESSON.replace(from, to)) {
         Err(error) => vec![(error.line, error.reason)],
         Ok(lesson) => {
-            check::check_lesson(lesson).wrong.into_iter().map(|wrong| (wrong.line, wrong.reason)).collect()
+            check::check_lesson(lesson).problems.into_iter().map(|wrong| (wrong.line, wrong.reason)).collect()
         }
     };
     assert!(problems.iter().any(|(at, reason)| *at == line && reason.contains(words)), "{problems:?}");
@@ -63,7 +63,7 @@ fn choices_multiply_and_waiting_is_always_offered() {
         names.join(", "),
         "Crash n1, Crash n2, Crash n3, Buy bike at n1, Buy bike at n3, Buy a book at n1, Buy a book at n3, Wait 1 s"
     );
-    assert_eq!(check::check_lesson(session.lesson().clone()).wrong, []);
+    assert_eq!(check::check_lesson(session.lesson().clone()).problems, []);
 }
 
 #[test]
@@ -173,7 +173,7 @@ fn the_solution_must_be_possible_with_the_controls() {
     let lesson = LESSON.replace("heartbeat=60s", "heartbeat=60s timeout=5s");
     let wrong =
         check::check_lesson(Lesson::parse("t.md", &lesson.replace("put c1 list=book to n3", stuck)).unwrap());
-    assert!(wrong.wrong.iter().any(|wrong| wrong.reason.contains("c1 is still waiting")), "{wrong:?}");
+    assert!(wrong.problems.iter().any(|wrong| wrong.reason.contains("c1 is still waiting")), "{wrong:?}");
     // With the controls, the request is answered before the learner can crash the node.
     assert_rejected(
         "do: crash n1; put c1 list=book to n3\nuntil: down(n1) and answered(c1, book)",
@@ -193,7 +193,7 @@ fn a_board_offers_only_its_own_moves() {
             )
             .replace("; put c1 list=book to n3\nuntil: down(n1) and answered(c1, book)", "\nuntil: down(n1)")
             .replace(CONTROLS, "pause n2");
-        check::check_lesson(Lesson::parse("t.md", &text).unwrap()).wrong
+        check::check_lesson(Lesson::parse("t.md", &text).unwrap()).problems
     };
     assert_eq!(with_board("offer=crash"), []);
     assert!(with_board("offer=deliver")[0].reason.contains("needs “crash n1”"));

@@ -312,7 +312,7 @@ hint 9s: offer\n";
 fn mistakes(text: &str) -> Vec<(usize, String)> {
     match Lesson::parse("edit.md", text) {
         Ok(lesson) => lessons::check::check_lesson(lesson)
-            .wrong
+            .problems
             .into_iter()
             .map(|problem| (problem.line, problem.reason))
             .collect(),

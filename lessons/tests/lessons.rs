@@ -90,7 +90,7 @@ fn every_lesson_holds() {
         let is_rhai = editions::has_editions(&lesson.id) && editions::language_of(lesson) == Language::Rhai;
         let edition = if is_rhai { " in Rhai" } else { "" };
         checked
-            .wrong
+            .problems
             .iter()
             .chain(&checked.warnings)
             .map(|reason| format!("{}{edition}: {reason}", lesson.id))
@@ -145,7 +145,7 @@ fn the_check_finds_unneeded_actions_and_false_statements() {
         change(&mut changed);
         changed.steps.truncate(2);
         let checked = check::check_lesson(keep(changed));
-        checked.wrong.iter().map(|wrong| format!("{wrong}\n")).collect::<String>()
+        checked.problems.iter().map(|wrong| format!("{wrong}\n")).collect::<String>()
     };
     assert_eq!(told(&|_| {}), "");
     let idle = told(&|lesson| lesson.steps[0].solution.push(StepAction::Wait(sim::Span::secs(1))));
@@ -178,7 +178,10 @@ fn only_a_lesson_file_may_have_an_optional_wait_between_one_clients_requests() {
         Lesson::parse("puts", &text).unwrap()
     };
     let rejects_wait = |report: check::LessonCheckReport| {
-        report.wrong.iter().any(|problem| problem.reason.contains("without the action “until answered(c1)”"))
+        report
+            .problems
+            .iter()
+            .any(|problem| problem.reason.contains("without the action “until answered(c1)”"))
     };
 
     assert!(check::check_lesson(lesson("c1")).has_passed());
@@ -219,7 +222,7 @@ fn the_examples_of_the_manual_hold() {
         text.split_once("~~~\n").expect("its end").0
     };
     let checked = check::check_lesson(Lesson::parse("example.md", example("lesson")).expect("it reads"));
-    assert!(checked.has_passed() && checked.steps == 2, "{:?}", checked.wrong);
+    assert!(checked.has_passed() && checked.steps == 2, "{:?}", checked.problems);
     for name in ["assignment", "varied", "exercise"] {
         let mut asked = lessons::Assignment::parse("example.md", example(name)).expect("it reads");
         asked.survives = pick_by_test_depth(asked.survives.min(1), asked.survives);

@@ -29,7 +29,7 @@ Another.
 fn problems(text: &str) -> String {
     match Lesson::parse("t.md", text) {
         Ok(lesson) => {
-            check::check_lesson(lesson).wrong.iter().map(|it| format!("{}: {it}", it.line)).collect()
+            check::check_lesson(lesson).problems.iter().map(|it| format!("{}: {it}", it.line)).collect()
         }
         Err(error) => format!("{}: {}", error.line, error.reason),
     }

@@ -35,7 +35,9 @@ fn assert_holds(playback: &Playback, conditions: &[&str]) {
 
 fn problems(step: &str) -> String {
     match Lesson::parse("t.md", &lesson(PROGRAM, step)) {
-        Ok(lesson) => check::check_lesson(lesson).wrong.into_iter().map(|problem| problem.reason).collect(),
+        Ok(lesson) => {
+            check::check_lesson(lesson).problems.into_iter().map(|problem| problem.reason).collect()
+        }
         Err(error) => error.reason,
     }
 }
@@ -120,7 +122,7 @@ fn a_count_of_states_that_has_changed_is_only_a_warning() {
         let report = check::check_lesson_allowing_redundant_actions(
             Lesson::parse("t.md", &lesson(PROGRAM, &step)).unwrap(),
         );
-        (report.wrong.len(), report.warnings.len())
+        (report.problems.len(), report.warnings.len())
     };
     let states = after(PROGRAM, &format!("check orders {BOTH}"))
         .order_report()

@@ -33,7 +33,7 @@ until: answered(c1, book)
 fn assert_rejected(from: &str, to: &str, line: usize, word: &str) {
     let problems = match Lesson::parse("t.md", &LESSON.replacen(from, to, 1)) {
         Ok(lesson) => {
-            let wrong = check::check_lesson(lesson).wrong;
+            let wrong = check::check_lesson(lesson).problems;
             Vec::from_iter(wrong.into_iter().map(|problem| (problem.line, problem.reason)))
         }
         Err(error) => vec![(error.line, error.reason)],
@@ -48,7 +48,7 @@ fn a_target_is_no_part_of_its_choice_unless_the_lesson_has_no_scene() {
     };
     assert_eq!(first_choice(LESSON), "The Prepare");
     assert_eq!(first_choice(&LESSON.replace(SCENE, "")), format!("The Prepare (@ {FIRST})"));
-    assert_eq!(check::check_lesson(Lesson::parse("t.md", LESSON).unwrap()).wrong, []);
+    assert_eq!(check::check_lesson(Lesson::parse("t.md", LESSON).unwrap()).problems, []);
 }
 
 #[test]

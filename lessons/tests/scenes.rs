@@ -62,7 +62,7 @@ fn letters(session: &LessonSession, playback: &Playback) -> Vec<(char, String)> 
 fn assert_rejected(from: &str, to: &str, line: usize, word: &str) {
     let problems = match Lesson::parse("t.md", &LESSON.replace(from, to)) {
         Ok(lesson) => {
-            let wrong = check::check_lesson_allowing_redundant_actions(lesson).wrong;
+            let wrong = check::check_lesson_allowing_redundant_actions(lesson).problems;
             Vec::from_iter(wrong.into_iter().map(|problem| (problem.line, problem.reason)))
         }
         Err(error) => vec![(error.line, error.reason)],
@@ -77,7 +77,7 @@ fn the_sample_and_the_example_of_the_manual_pass() {
         std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../web/manual/scenes.md")).unwrap();
     let example = manual.split_once("~~~lesson\n").unwrap().1.split_once("~~~\n").unwrap().0;
     for text in [LESSON, example] {
-        assert_eq!(check::check_lesson(Lesson::parse("t.md", text).unwrap()).wrong, []);
+        assert_eq!(check::check_lesson(Lesson::parse("t.md", text).unwrap()).problems, []);
     }
 }
 
@@ -298,7 +298,7 @@ fn the_check_rejects_a_mark_that_the_figures_do_not_show() {
 #[test]
 fn a_cluster_shows_a_message_only_if_it_has_both_ends() {
     let lesson = Lesson::parse("t.md", &LESSON.replace(SCENE, "scene: cluster n1 n2")).unwrap();
-    assert_eq!(check::check_lesson_allowing_redundant_actions(lesson).wrong, []);
+    assert_eq!(check::check_lesson_allowing_redundant_actions(lesson).problems, []);
     assert_rejected(SCENE, "scene: cluster n1 n3", 11, "figures");
 }
 

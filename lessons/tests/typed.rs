@@ -62,7 +62,7 @@ fn spacing_does_not_change_a_lesson() {
         let step = lesson.steps.remove(0);
         let choices = step.predict.unwrap().choices.into_iter().map(|choice| (choice.text, choice.right));
         let prose: Vec<String> = step.prose.iter().map(|paragraph| paragraph.plain_text()).collect();
-        (lesson, prose, step.first, step.solution, step.until, step.hints, choices.collect::<Vec<_>>())
+        (lesson, prose, step.setup, step.solution, step.until, step.hints, choices.collect::<Vec<_>>())
     };
     for (from, to) in [
         ("---\ntitle", "\n\n---\ntitle"),

@@ -104,7 +104,7 @@ fn simulate_and_describe_operations(
 ) -> (Vec<sim::trace::timeline_data::OperationRecord>, BTreeSet<String>) {
     let mut execution = run::report::RunExecution::new(run);
     execution.poll_run_ended(u64::MAX);
-    let operations: Vec<_> = execution.trace().story.operations.to_vec();
+    let operations: Vec<_> = execution.trace().timeline.operations.to_vec();
     let described = |one: &sim::trace::timeline_data::OperationRecord| {
         format!("{} {} {} {:?}", one.client, one.function, one.key, one.input)
     };

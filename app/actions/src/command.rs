@@ -55,18 +55,18 @@ macro_rules! commands {
     ($($name:ident: $id:literal, $label:literal, $tooltip:literal, $topic:ident, $icon:expr;)*) => {
         /// A UI command that the user can invoke.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-        pub enum Command {
+        pub enum MenuCommand {
             $(#[doc = $tooltip] $name,)*
         }
 
-        impl Command {
+        impl MenuCommand {
             /// Every command, in the order of the palette.
-            pub const ALL: &'static [Command] = &[$(Command::$name,)*];
+            pub const ALL: &'static [MenuCommand] = &[$(MenuCommand::$name,)*];
 
             /// Returns the command's label, tooltip and icon.
             pub const fn entry(self) -> &'static CommandInfo {
                 match self {
-                    $(Command::$name => {
+                    $(MenuCommand::$name => {
                         const ENTRY: CommandInfo = CommandInfo {
                             id: $id,
                             label: $label,
@@ -141,23 +141,23 @@ commands! {
         "Open the reference for the programming languages in which you write your own protocol", Window, None;
 }
 
-impl Command {
+impl MenuCommand {
     /// Looks up a command by its ID.
-    pub fn from_id(id: &str) -> Option<Command> {
-        Command::ALL.iter().copied().find(|command| command.entry().id == id)
+    pub fn from_id(id: &str) -> Option<MenuCommand> {
+        MenuCommand::ALL.iter().copied().find(|command| command.entry().id == id)
     }
 
     /// Whether the command is a fault that needs a selected node or client.
     pub const fn needs_selected_actor(self) -> bool {
         matches!(
             self,
-            Command::CrashNode
-                | Command::PauseNode
-                | Command::PartitionNodes
-                | Command::SlowDownNode
-                | Command::InjectClockFault
-                | Command::InjectDiskFault
-                | Command::FireTimer
+            MenuCommand::CrashNode
+                | MenuCommand::PauseNode
+                | MenuCommand::PartitionNodes
+                | MenuCommand::SlowDownNode
+                | MenuCommand::InjectClockFault
+                | MenuCommand::InjectDiskFault
+                | MenuCommand::FireTimer
         )
     }
 }
@@ -168,8 +168,8 @@ mod tests {
 
     #[test]
     fn each_command_has_its_own_id() {
-        for command in Command::ALL {
-            assert_eq!(Command::from_id(command.entry().id), Some(*command));
+        for command in MenuCommand::ALL {
+            assert_eq!(MenuCommand::from_id(command.entry().id), Some(*command));
         }
     }
 }

@@ -139,7 +139,7 @@ pub fn for_actor(id: ActorId, view: Option<&ClusterView>, lab: LabFaults<'_>) ->
     if let Some(site) = state.and_then(|it| it.site.as_ref()) {
         let all = || ActorSelector::Site(Arc::clone(&site.name));
         controls.extend([
-            control(Command::Cut { groups: vec![vec![all()]], span: None }).menu(SITE, "isolate"),
+            control(Command::Partition { groups: vec![vec![all()]], span: None }).menu(SITE, "isolate"),
             control(Command::Crash { who: all(), keep: None, torn: false }).menu(SITE, "crash"),
         ]);
     }
@@ -192,7 +192,8 @@ fn from_lab(id: ActorId, is_byzantine: bool, lab: LabFaults<'_>) -> Vec<Control>
         let fire = control(Command::Fire { who: who(), timer: timer.into() });
         controls.push(fire.card(&format!("Fire the {title} timer")).menu(TIMERS, &title));
     }
-    let lie = |how: &str| control(Command::Lie { who: who(), how: how.into(), to: Vec::new(), span: None });
+    let lie =
+        |how: &str| control(Command::Byzantine { who: who(), how: how.into(), to: Vec::new(), span: None });
     controls.push(lie("off").menu_if(is_byzantine && !lab.lies.is_empty(), BYZANTINE, "off"));
     for &how in lab.lies {
         let title = lab.names.title(NameKind::ByzantineBehaviour, how);
@@ -205,7 +206,7 @@ pub fn for_link(a: ActorId, b: ActorId) -> Vec<Control> {
     let who = ActorSelector::Actor;
     let both = || LinkSelector::Both(who(a), who(b));
     let block = |from: ActorId, to: ActorId| {
-        control(Command::CutOneWay { from: vec![who(from)], to: vec![who(to)], span: None })
+        control(Command::PartitionOneWay { from: vec![who(from)], to: vec![who(to)], span: None })
             .card(&format!("Block only {from} to {to}"))
             .menu(alone(Icon::Scissors), &format!("Block {from}→{to} only"))
     };
@@ -262,7 +263,7 @@ pub fn for_message(flight: &InFlightMessageView, lab: LabFaults<'_>) -> Vec<Cont
     ];
     for &how in lab.lies {
         let title = lab.names.title(NameKind::ByzantineBehaviour, how);
-        let tamper = control(Command::Bend { which: which(), how: how.into() });
+        let tamper = control(Command::Tamper { which: which(), how: how.into() });
         controls.push(tamper.card(&format!("Tamper ({title})")).menu(TAMPER, &title));
     }
     controls
@@ -280,7 +281,7 @@ pub fn isolate_command(actors: &[ActorId], all_actors: &[ActorId]) -> Option<Com
 pub fn partition_command(groups: Vec<Vec<ActorId>>) -> Command {
     let groups =
         groups.into_iter().map(|group| group.into_iter().map(ActorSelector::Actor).collect()).collect();
-    Command::Cut { groups, span: None }
+    Command::Partition { groups, span: None }
 }
 
 /// Returns the selector that identifies this in-flight message in a command.

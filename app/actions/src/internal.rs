@@ -1,4 +1,4 @@
-//! Actions that the released [`UiAction`](super::UiAction) has no variant for. It is exhaustive, so new actions belong here.
+//! Actions that the released [`Action`](super::Action) has no variant for. It is exhaustive, so new actions belong here.
 
 use std::cell::RefCell;
 

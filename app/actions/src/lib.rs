@@ -41,16 +41,13 @@ pub use selection::Selection;
 
 /// A change to the app's state that a UI component requests. Components return actions instead of changing the state themselves.
 #[derive(Clone, Debug, PartialEq)]
-pub enum UiAction {
+pub enum Action {
     /// Replaces the selection.
     Select(Selection),
     /// Adds an actor to the selection, or removes it if it is already selected.
     Toggle(ActorId),
     /// Applies a simulator command, such as a crash or a partition, at the current moment of the run.
     Do(Command),
-    /// Applies a simulator command that heals a fault or turns off a deliberate bug in the lab's protocol. It is handled exactly
-    /// like `Do`.
-    Mend(Command),
     /// Describes what the simulator command under the mouse pointer would do, without applying it. `None` ends the preview.
     Preview(Option<Command>),
     /// Moves playback to this position in the run.
@@ -63,13 +60,13 @@ pub enum UiAction {
     /// files.
     RunUntil(String),
     /// Runs a UI command (as opposed to a simulator command), as if its keyboard shortcut had been pressed.
-    Window(command::Command),
+    Menu(command::MenuCommand),
     /// Opens a page. `None` closes the open page.
     Open(Option<AppPage>),
     /// Brings a tab to the front, wherever the current layout has it.
     ShowTab(SidePanelTab),
     /// Shows the tab with this ID, such as `Rules`, in the panel below the cluster diagram.
-    ShowStrip(String),
+    ShowView(String),
     /// Shows or hides the chart with this ID.
     TogglePlot(String),
     /// Starts a new run of the lab with this ID.
@@ -85,14 +82,14 @@ pub enum UiAction {
     /// Opens and plays the example with this title from the gallery of well-known failures.
     PlayFailure(&'static str),
     /// Switches the window's layout.
-    Stage(WindowLayoutMode),
+    SetLayout(WindowLayoutMode),
     /// Starts an assignment on the open run, or closes the current assignment if `None`. The string describes the assignment as
     /// URL parameters (`&task=…&goal=…`).
     Assign(Option<String>),
     /// Controls the side-by-side comparison of the open run with a run that uses a different setting or lab.
-    Beside(ComparisonAction),
+    Comparison(ComparisonAction),
     /// Controls the summary that explains a run to someone who opens a link to it.
-    Tale(RunSummaryAction),
+    RunSummary(RunSummaryAction),
     /// Moves to the next or previous stop of a lecture, which is a run that pauses at set times to show captions.
     Lecture(LectureAction),
     /// Controls the map of consistency models.
@@ -105,7 +102,7 @@ pub enum UiAction {
     Pace(f32),
     /// Controls the what-if analyses: comparing alternative versions of the run, and estimating when its violation became almost
     /// inevitable.
-    Futures(WhatIfAnalysisAction),
+    WhatIf(WhatIfAnalysisAction),
     /// Exports a time range of the run to a file, such as an SVG space-time diagram.
     Export(ExportRequest),
     /// Copies this text to the clipboard.
@@ -119,13 +116,13 @@ pub enum UiAction {
     HandIn(String),
     /// Opens, saves or deletes the backup of the app's saved state. The app makes this backup when the state cannot be read or
     /// causes a crash.
-    Aside(AppStateBackupAction),
+    Backup(AppStateBackupAction),
     /// Shows this message as a toast.
-    Say(String),
+    Toast(String),
 }
 
 /// Opens the search panel and starts a search.
-pub const BREAK_IT: [UiAction; 2] = [
-    UiAction::Window(command::Command::SearchForViolation),
-    UiAction::Search(ViolationSearchAction::StartSearch),
+pub const BREAK_IT: [Action; 2] = [
+    Action::Menu(command::MenuCommand::SearchForViolation),
+    Action::Search(ViolationSearchAction::StartSearch),
 ];

@@ -6,7 +6,7 @@ use run::Run;
 use serde::{Deserialize, Serialize};
 use sim::{RunPosition, Time};
 
-/// An action on the problem page. It is not a [`super::UiAction`], because that released type cannot grow.
+/// An action on the problem page. It is not a [`super::Action`], because that released type cannot grow.
 pub enum ProblemAction {
     /// Gives the design's setting with this ID the value that the learner typed or picked.
     Set(&'static str, String),

@@ -3,7 +3,7 @@
 //! Single letters are shortcuts unless the learner has disabled them. `J`, `K` and `L` control playback, as in a video editor.
 //! `C` and `K` are both taken, so the clock fault is on `T`.
 
-use actions::command::Command;
+use actions::command::MenuCommand;
 use actions::{DebugCommand, LineMotion};
 use eframe::egui::{Context, Event, Key, KeyboardShortcut, ModifierNames, Modifiers, os::OperatingSystem};
 use run::sorting::SharedSort;
@@ -21,52 +21,52 @@ const fn ctrl_or_cmd(key: Key) -> KeyboardShortcut {
 }
 
 /// Only a command's first shortcut is displayed.
-const SHORTCUTS: &[(Command, KeyboardShortcut)] = &[
-    (Command::PlayOrPause, plain(Key::Space)),
-    (Command::PlayBackwards, plain(Key::J)),
-    (Command::Pause, plain(Key::K)),
-    (Command::Play, plain(Key::L)),
-    (Command::StepBack, plain(Key::ArrowLeft)),
-    (Command::StepForward, plain(Key::ArrowRight)),
-    (Command::PreviousKeyEvent, shift(Key::ArrowLeft)),
-    (Command::NextKeyEvent, shift(Key::ArrowRight)),
-    (Command::GoToStart, plain(Key::Home)),
-    (Command::GoToEnd, plain(Key::End)),
-    (Command::PlaySlower, plain(Key::Comma)),
-    (Command::PlayFaster, plain(Key::Period)),
-    (Command::CrashNode, plain(Key::C)),
-    (Command::PauseNode, plain(Key::P)),
-    (Command::PartitionNodes, plain(Key::X)),
-    (Command::SlowDownNode, plain(Key::S)),
-    (Command::InjectClockFault, plain(Key::T)),
-    (Command::InjectDiskFault, plain(Key::D)),
-    (Command::FireTimer, plain(Key::F)),
-    (Command::HealAllFaults, plain(Key::H)),
-    (Command::Undo, ctrl_or_cmd(Key::Z)),
-    (Command::Redo, KeyboardShortcut::new(Modifiers::COMMAND.plus(Modifiers::SHIFT), Key::Z)),
-    (Command::Redo, ctrl_or_cmd(Key::Y)),
-    (Command::CopyLink, ctrl_or_cmd(Key::C)),
-    (Command::Export, ctrl_or_cmd(Key::S)),
-    (Command::RunUntil, plain(Key::U)),
-    (Command::ShowCommandList, plain(Key::E)),
-    (Command::ShowLabSettings, plain(Key::O)),
-    (Command::SearchForViolation, plain(Key::B)),
-    (Command::CompareSideBySide, plain(Key::V)),
-    (Command::SendRequest, plain(Key::A)),
-    (Command::OpenCommandPalette, ctrl_or_cmd(Key::P)),
-    (Command::OpenCommandPalette, ctrl_or_cmd(Key::K)),
-    (Command::OpenCommandPalette, plain(Key::Slash)),
-    (Command::GoHome, shift(Key::H)),
-    (Command::ShowFigures, plain(Key::G)),
-    (Command::ShowConsistencyModels, plain(Key::M)),
-    (Command::StartPresentation, shift(Key::P)),
-    (Command::NextLabView, plain(Key::N)),
-    (Command::ToggleNodePointOfView, plain(Key::Q)),
-    (Command::ShowGlossary, plain(Key::W)),
-    (Command::ToggleInspector, plain(Key::I)),
-    (Command::ShowPreferences, ctrl_or_cmd(Key::Comma)),
-    (Command::ShowPreferences, shift(Key::Questionmark)),
-    (Command::ShowPreferences, plain(Key::Questionmark)),
+const SHORTCUTS: &[(MenuCommand, KeyboardShortcut)] = &[
+    (MenuCommand::PlayOrPause, plain(Key::Space)),
+    (MenuCommand::PlayBackwards, plain(Key::J)),
+    (MenuCommand::Pause, plain(Key::K)),
+    (MenuCommand::Play, plain(Key::L)),
+    (MenuCommand::StepBack, plain(Key::ArrowLeft)),
+    (MenuCommand::StepForward, plain(Key::ArrowRight)),
+    (MenuCommand::PreviousKeyEvent, shift(Key::ArrowLeft)),
+    (MenuCommand::NextKeyEvent, shift(Key::ArrowRight)),
+    (MenuCommand::GoToStart, plain(Key::Home)),
+    (MenuCommand::GoToEnd, plain(Key::End)),
+    (MenuCommand::PlaySlower, plain(Key::Comma)),
+    (MenuCommand::PlayFaster, plain(Key::Period)),
+    (MenuCommand::CrashNode, plain(Key::C)),
+    (MenuCommand::PauseNode, plain(Key::P)),
+    (MenuCommand::PartitionNodes, plain(Key::X)),
+    (MenuCommand::SlowDownNode, plain(Key::S)),
+    (MenuCommand::InjectClockFault, plain(Key::T)),
+    (MenuCommand::InjectDiskFault, plain(Key::D)),
+    (MenuCommand::FireTimer, plain(Key::F)),
+    (MenuCommand::HealAllFaults, plain(Key::H)),
+    (MenuCommand::Undo, ctrl_or_cmd(Key::Z)),
+    (MenuCommand::Redo, KeyboardShortcut::new(Modifiers::COMMAND.plus(Modifiers::SHIFT), Key::Z)),
+    (MenuCommand::Redo, ctrl_or_cmd(Key::Y)),
+    (MenuCommand::CopyLink, ctrl_or_cmd(Key::C)),
+    (MenuCommand::Export, ctrl_or_cmd(Key::S)),
+    (MenuCommand::RunUntil, plain(Key::U)),
+    (MenuCommand::ShowCommandList, plain(Key::E)),
+    (MenuCommand::ShowLabSettings, plain(Key::O)),
+    (MenuCommand::SearchForViolation, plain(Key::B)),
+    (MenuCommand::CompareSideBySide, plain(Key::V)),
+    (MenuCommand::SendRequest, plain(Key::A)),
+    (MenuCommand::OpenCommandPalette, ctrl_or_cmd(Key::P)),
+    (MenuCommand::OpenCommandPalette, ctrl_or_cmd(Key::K)),
+    (MenuCommand::OpenCommandPalette, plain(Key::Slash)),
+    (MenuCommand::GoHome, shift(Key::H)),
+    (MenuCommand::ShowFigures, plain(Key::G)),
+    (MenuCommand::ShowConsistencyModels, plain(Key::M)),
+    (MenuCommand::StartPresentation, shift(Key::P)),
+    (MenuCommand::NextLabView, plain(Key::N)),
+    (MenuCommand::ToggleNodePointOfView, plain(Key::Q)),
+    (MenuCommand::ShowGlossary, plain(Key::W)),
+    (MenuCommand::ToggleInspector, plain(Key::I)),
+    (MenuCommand::ShowPreferences, ctrl_or_cmd(Key::Comma)),
+    (MenuCommand::ShowPreferences, shift(Key::Questionmark)),
+    (MenuCommand::ShowPreferences, plain(Key::Questionmark)),
 ];
 
 /// A shortcut also matches with further modifiers, so those that have one come first.
@@ -83,12 +83,12 @@ pub const DEBUG_SHORTCUTS: &[(DebugCommand, KeyboardShortcut)] = &[
 ];
 
 /// The shortcuts of `command`, starting with the one that is displayed.
-pub fn shortcuts(command: Command) -> impl Iterator<Item = KeyboardShortcut> {
+pub fn shortcuts(command: MenuCommand) -> impl Iterator<Item = KeyboardShortcut> {
     SHORTCUTS.iter().filter(move |(owner, _)| *owner == command).map(|(_, shortcut)| *shortcut)
 }
 
 /// The displayed shortcut, such as `Ctrl+P` or `X`. Empty if the command has none.
-pub fn shortcut_label(context: &Context, command: Command) -> String {
+pub fn shortcut_label(context: &Context, command: MenuCommand) -> String {
     shortcuts(command).next().map_or_else(String::new, |shortcut| format_shortcut(context, &shortcut))
 }
 
@@ -154,7 +154,7 @@ const fn is_letter_shortcut(shortcut: &KeyboardShortcut) -> bool {
 #[derive(Debug, Default)]
 pub struct PressedShortcuts {
     /// The commands whose shortcuts were pressed.
-    pub commands: Vec<Command>,
+    pub commands: Vec<MenuCommand>,
     /// The input events that came after the command palette's shortcut in the same frame. They go to the palette's search field
     /// and trigger no shortcuts.
     pub typed: Vec<Event>,
@@ -182,7 +182,7 @@ pub fn take_pressed_shortcuts(context: &Context, letter_shortcuts_enabled: bool)
             }
         }
         for (command, key) in all {
-            let opens_search = command == Command::OpenCommandPalette && !is_letter_shortcut(&key);
+            let opens_search = command == MenuCommand::OpenCommandPalette && !is_letter_shortcut(&key);
             if editing && !opens_search || is_letter_shortcut(&key) && !letter_shortcuts_enabled {
                 continue;
             }
@@ -197,7 +197,7 @@ pub fn take_pressed_shortcuts(context: &Context, letter_shortcuts_enabled: bool)
         }
         let copied = input.events.iter().any(|event| matches!(event, Event::Copy));
         if copied && !editing {
-            found.push(Command::CopyLink);
+            found.push(MenuCommand::CopyLink);
         }
     });
     PressedShortcuts { commands: found, typed }
@@ -207,7 +207,7 @@ pub fn take_pressed_shortcuts(context: &Context, letter_shortcuts_enabled: bool)
 /// `letter_shortcuts_enabled` is true.
 fn is_search_shortcut(event: &Event, letter_shortcuts_enabled: bool) -> bool {
     let Event::Key { key, pressed: true, modifiers, .. } = event else { return false };
-    shortcuts(Command::OpenCommandPalette)
+    shortcuts(MenuCommand::OpenCommandPalette)
         .filter(|shortcut| letter_shortcuts_enabled || !is_letter_shortcut(shortcut))
         .any(|shortcut| shortcut.logical_key == *key && modifiers.matches_logically(shortcut.modifiers))
 }
@@ -223,7 +223,7 @@ mod tests {
     use eframe::egui::RawInput;
     use std::collections::BTreeSet;
 
-    fn press(key: Key, modifiers: Modifiers, letters: bool) -> Vec<Command> {
+    fn press(key: Key, modifiers: Modifiers, letters: bool) -> Vec<MenuCommand> {
         in_one_frame(vec![key_event(key, modifiers)], letters).commands
     }
 
@@ -261,14 +261,18 @@ mod tests {
             let pressed = in_one_frame(events, true);
             assert_eq!(
                 (&*pressed.commands, &*texts(&pressed)),
-                (&[Command::OpenCommandPalette][..], "crash n2")
+                (&[MenuCommand::OpenCommandPalette][..], "crash n2")
             );
         }
         let mut events = vec![key_event(Key::Slash, Modifiers::NONE), Event::Text("/".to_owned())];
         events.extend(typed("heal"));
         let pressed = in_one_frame(events, true);
-        assert_eq!((&*pressed.commands, &*texts(&pressed)), (&[Command::OpenCommandPalette][..], "heal"));
-        assert_eq!(in_one_frame(typed("h"), true).commands, [Command::HealAllFaults], "the check can fail");
+        assert_eq!((&*pressed.commands, &*texts(&pressed)), (&[MenuCommand::OpenCommandPalette][..], "heal"));
+        assert_eq!(
+            in_one_frame(typed("h"), true).commands,
+            [MenuCommand::HealAllFaults],
+            "the check can fail"
+        );
     }
 
     #[test]
@@ -281,29 +285,29 @@ mod tests {
 
     #[test]
     fn keys_find_their_commands() {
-        assert_eq!(press(Key::C, Modifiers::NONE, true), [Command::CrashNode]);
-        assert_eq!(press(Key::T, Modifiers::NONE, true), [Command::InjectClockFault]);
-        assert_eq!(press(Key::K, Modifiers::NONE, true), [Command::Pause]);
-        assert_eq!(press(Key::K, Modifiers::COMMAND, true), [Command::OpenCommandPalette]);
-        assert_eq!(press(Key::Z, Modifiers::COMMAND, true), [Command::Undo]);
-        assert_eq!(press(Key::Z, Modifiers::COMMAND | Modifiers::SHIFT, true), [Command::Redo]);
-        assert_eq!(press(Key::ArrowRight, Modifiers::SHIFT, true), [Command::NextKeyEvent]);
+        assert_eq!(press(Key::C, Modifiers::NONE, true), [MenuCommand::CrashNode]);
+        assert_eq!(press(Key::T, Modifiers::NONE, true), [MenuCommand::InjectClockFault]);
+        assert_eq!(press(Key::K, Modifiers::NONE, true), [MenuCommand::Pause]);
+        assert_eq!(press(Key::K, Modifiers::COMMAND, true), [MenuCommand::OpenCommandPalette]);
+        assert_eq!(press(Key::Z, Modifiers::COMMAND, true), [MenuCommand::Undo]);
+        assert_eq!(press(Key::Z, Modifiers::COMMAND | Modifiers::SHIFT, true), [MenuCommand::Redo]);
+        assert_eq!(press(Key::ArrowRight, Modifiers::SHIFT, true), [MenuCommand::NextKeyEvent]);
     }
 
     #[test]
     fn letters_can_be_turned_off() {
         assert!(press(Key::C, Modifiers::NONE, false).is_empty());
-        assert_eq!(press(Key::Space, Modifiers::NONE, false), [Command::PlayOrPause]);
-        assert_eq!(press(Key::P, Modifiers::COMMAND, false), [Command::OpenCommandPalette]);
+        assert_eq!(press(Key::Space, Modifiers::NONE, false), [MenuCommand::PlayOrPause]);
+        assert_eq!(press(Key::P, Modifiers::COMMAND, false), [MenuCommand::OpenCommandPalette]);
     }
 
     #[test]
     fn a_label_names_the_first_shortcut() {
         let label = |command| shortcut_label(&Context::default(), command);
-        assert_eq!(label(Command::PartitionNodes), "X");
-        assert_eq!(label(Command::OpenCommandPalette), "Ctrl+P");
-        assert_eq!(label(Command::NextKeyEvent), "Shift+Right");
-        assert_eq!(label(Command::BrowseLabs), "");
+        assert_eq!(label(MenuCommand::PartitionNodes), "X");
+        assert_eq!(label(MenuCommand::OpenCommandPalette), "Ctrl+P");
+        assert_eq!(label(MenuCommand::NextKeyEvent), "Shift+Right");
+        assert_eq!(label(MenuCommand::BrowseLabs), "");
     }
 
     #[test]

@@ -1,17 +1,17 @@
 //! Passes each action to the part of the state that carries it out.
 
 use super::{AppShellRequest, State};
-use actions::{InternalAction, UiAction};
+use actions::{Action, InternalAction};
 
 impl State {
     /// Updates the state in response to a user action, then refreshes the highlighting.
-    pub fn apply_action(&mut self, action: UiAction) {
+    pub fn apply_action(&mut self, action: Action) {
         if let Some(follow_ups) = self.follow_ups_of_deferred_lab() {
             return follow_ups.push(action);
         }
         self.recovery_link_refresh_timer.force_refresh_next_frame();
         self.leave_home_for_run_action(&action);
-        if !matches!(action, UiAction::Preview(_)) {
+        if !matches!(action, Action::Preview(_)) {
             self.invalidate_scene();
         }
         self.dispatch_action(action);
@@ -58,30 +58,30 @@ impl State {
         true
     }
 
-    fn dispatch_action(&mut self, action: UiAction) {
+    fn dispatch_action(&mut self, action: Action) {
         match action {
-            UiAction::Select(selection) => self.select(selection),
-            UiAction::Toggle(actor) => self.select(self.selection.with_actor_toggled(actor)),
-            UiAction::Do(command) | UiAction::Mend(command) => self.run_sim_command(command),
-            UiAction::Preview(command) => self.preview_sim_command(command),
-            UiAction::Seek(moment) => {
+            Action::Select(selection) => self.select(selection),
+            Action::Toggle(actor) => self.select(self.selection.with_actor_toggled(actor)),
+            Action::Do(command) => self.run_sim_command(command),
+            Action::Preview(command) => self.preview_sim_command(command),
+            Action::Seek(moment) => {
                 self.highlight_story_step(moment);
                 self.seek(moment);
             }
-            UiAction::ShowEvent(event) => self.seek_to_event(event),
-            UiAction::OpenWhy(event) => self.show_event_causes(event),
-            UiAction::RunUntil(text) => self.run_until(&text),
-            UiAction::Window(key) => self.run_ui_command(key),
-            UiAction::Open(page) => self.open_page(page),
-            UiAction::ShowTab(tab) => self.show_tab(tab),
-            UiAction::ShowStrip(title) => {
+            Action::ShowEvent(event) => self.seek_to_event(event),
+            Action::OpenWhy(event) => self.show_event_causes(event),
+            Action::RunUntil(text) => self.run_until(&text),
+            Action::Menu(key) => self.run_ui_command(key),
+            Action::Open(page) => self.open_page(page),
+            Action::ShowTab(tab) => self.show_tab(tab),
+            Action::ShowView(title) => {
                 self.leave_scene();
                 self.show_view(&title);
             }
-            UiAction::TogglePlot(id) => self.toggle_chart(&id),
-            UiAction::OpenLab(id) => match catalog::lab(id) {
+            Action::TogglePlot(id) => self.toggle_chart(&id),
+            Action::OpenLab(id) => match catalog::lab(id) {
                 Some(lab) if crate::downloads::is_lab_code_missing(lab) => {
-                    self.defer_until_downloaded(UiAction::OpenLab(id));
+                    self.defer_until_downloaded(Action::OpenLab(id));
                 }
                 Some(lab) => {
                     self.open_lab(lab);
@@ -89,42 +89,42 @@ impl State {
                 }
                 None => self.toasts.show_message(format!("There is no lab called “{id}”")),
             },
-            UiAction::OpenText(text) => {
+            Action::OpenText(text) => {
                 if let Err(error) = self.open_link_or_run_text(&text) {
                     self.toasts.show_message(error);
                 }
             }
-            UiAction::Edit(edit) => self.apply_run_edit(edit),
-            UiAction::Lesson(lesson) => self.apply_lesson_action(lesson),
-            UiAction::Figures(action) => {
+            Action::Edit(edit) => self.apply_run_edit(edit),
+            Action::Lesson(lesson) => self.apply_lesson_action(lesson),
+            Action::Figures(action) => {
                 if let Err(error) = self.figures.apply_action(action, self.playback.run()) {
                     self.toasts.show_message(error.to_string());
                 }
             }
-            UiAction::PlayFailure(title) => self.play_gallery_failure(title),
-            UiAction::Stage(stage) => self.set_window_mode(stage),
-            UiAction::Assign(link_params) => self.set_assignment_from_params(link_params.as_deref()),
-            UiAction::Beside(action) => self.apply_comparison_action(action),
-            UiAction::Tale(action) => self.apply_summary_action(action),
-            UiAction::Lecture(ask) => self.apply_lecture_action(ask),
-            UiAction::Models(action) => self.models.apply_action(action),
-            UiAction::History(action) => self.apply_history_action(action),
-            UiAction::Search(action) => self.apply_search_action(action),
-            UiAction::Pace(factor) => {
+            Action::PlayFailure(title) => self.play_gallery_failure(title),
+            Action::SetLayout(stage) => self.set_window_mode(stage),
+            Action::Assign(link_params) => self.set_assignment_from_params(link_params.as_deref()),
+            Action::Comparison(action) => self.apply_comparison_action(action),
+            Action::RunSummary(action) => self.apply_summary_action(action),
+            Action::Lecture(ask) => self.apply_lecture_action(ask),
+            Action::Models(action) => self.models.apply_action(action),
+            Action::History(action) => self.apply_history_action(action),
+            Action::Search(action) => self.apply_search_action(action),
+            Action::Pace(factor) => {
                 self.pace.factor = factor;
                 self.saved.preferences.pace = factor;
             }
-            UiAction::Say(text) => self.toasts.show_message(text),
-            UiAction::Futures(action) => self.apply_alternatives_action(action),
-            UiAction::Export(export) => self.requests.push(AppShellRequest::Export(export)),
-            UiAction::Copy(text) => self.requests.push(AppShellRequest::Copy(text)),
-            UiAction::Copied(message) => self.show_copied_toast(message),
-            UiAction::Save(name, bytes) => self.requests.push(AppShellRequest::Save(name, bytes)),
-            UiAction::HandIn(name) => {
+            Action::Toast(text) => self.toasts.show_message(text),
+            Action::WhatIf(action) => self.apply_alternatives_action(action),
+            Action::Export(export) => self.requests.push(AppShellRequest::Export(export)),
+            Action::Copy(text) => self.requests.push(AppShellRequest::Copy(text)),
+            Action::Copied(message) => self.show_copied_toast(message),
+            Action::Save(name, bytes) => self.requests.push(AppShellRequest::Save(name, bytes)),
+            Action::HandIn(name) => {
                 let link = self.submission_link();
                 self.requests.push(AppShellRequest::HandIn { name, link });
             }
-            UiAction::Aside(action) => self.apply_backup_action(action),
+            Action::Backup(action) => self.apply_backup_action(action),
         }
     }
 

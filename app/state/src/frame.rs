@@ -26,7 +26,7 @@ impl State {
         if self.continue_looking_for_failure() {
             self.continue_seeking();
         }
-        if self.working.is_none() && self.pace.is_playing() {
+        if self.seek_progress.is_none() && self.pace.is_playing() {
             if self.is_prediction_pending() {
                 self.pause_playback();
             } else if !self.playback.is_awaiting_order_report() {
@@ -35,7 +35,11 @@ impl State {
         }
         // A value that a drag merely passes through does not complete a step.
         let is_dragging = self.gesture.is_some();
-        if self.working.is_none() && !self.pace.is_playing() && !self.is_welcome_screen() && !is_dragging {
+        if self.seek_progress.is_none()
+            && !self.pace.is_playing()
+            && !self.is_welcome_screen()
+            && !is_dragging
+        {
             // A violation or a seek may have stopped the run at a moment where the lesson's goal holds.
             let signal =
                 self.lesson.as_mut().and_then(|course| course.check_goal(&self.playback, &mut self.saved));
@@ -56,11 +60,14 @@ impl State {
         self.update_scene();
         self.update_move_table();
         // Pausing at a violation seeks back to it, which takes another frame.
-        self.pace.is_playing() || self.working.is_some() || self.playback.seek_target().is_some() || working
+        self.pace.is_playing()
+            || self.seek_progress.is_some()
+            || self.playback.seek_target().is_some()
+            || working
     }
 
     fn continue_seeking(&mut self) {
-        self.working = match self.playback.advance_seek_and_checks(SIM_EVENTS_PER_FRAME) {
+        self.seek_progress = match self.playback.advance_seek_and_checks(SIM_EVENTS_PER_FRAME) {
             PlaybackProgress::Done => None,
             PlaybackProgress::Working { share } => Some(share),
         };
@@ -73,7 +80,7 @@ impl State {
         busy |= self.continue_summarizing_run();
         if let Some(history) = &mut self.history {
             busy |= history.advance_frame(frame_seconds, self.pace.factor);
-        } else if self.page == Some(AppPage::ConsistencyModels) && self.working.is_none() {
+        } else if self.overlay == Some(AppPage::ConsistencyModels) && self.seek_progress.is_none() {
             busy |= self.models.poll_consistency_check(&self.playback);
         }
         self.start_lesson_violation_search();
@@ -86,7 +93,7 @@ impl State {
         busy |= self.poll_alternative_runs();
         busy |= self.poll_debugger();
         busy |= self.poll_order_check();
-        let shows_figures = self.page == Some(AppPage::Figures);
+        let shows_figures = self.overlay == Some(AppPage::Figures);
         busy |= self.figures.poll_computations(shows_figures) && shows_figures;
         busy
     }
@@ -119,7 +126,7 @@ impl State {
         let end = self.playback.run().end;
         let is_halted = (self.playback.run().has_external_program() || self.playback.lab_error().is_some())
             && self.playback.stop_reason().is_some()
-            && shown >= self.playback.trace().story.end;
+            && shown >= self.playback.trace().timeline.end;
         if shown >= end || is_halted {
             self.pause_playback();
             if self.is_puzzle_out_of_time() {

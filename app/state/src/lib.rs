@@ -130,13 +130,13 @@ pub struct State {
     alternative_runs: AlternativeRunsState,
     pub debugger: debugger::Debugger,
     /// The home page, or the list of lessons, labs or failures, that is shown in place of the run, if any.
-    pub home: Option<AppPage>,
+    pub page: Option<AppPage>,
     /// The page that an address has opened. While `home` is set, it says which page or section is meant.
     linked_page: Option<pages::address::Page>,
     history_editor_page: history_editor::HistoryEditorPage,
     /// The page, such as the glossary or the preferences, that is open on top of the run or the home page. `None` if there is no
     /// such page.
-    pub page: Option<AppPage>,
+    pub overlay: Option<AppPage>,
     /// The open lesson.
     pub lesson: Option<ActiveLesson>,
     /// The data that persists between visits.
@@ -176,13 +176,13 @@ pub struct State {
     pub history: Option<pages::history::ImportedHistorySession>,
     /// A backup of the state saved by an earlier visit, kept if that state could not be loaded. It is the JSON of a
     /// [`SavedState`], possibly damaged.
-    pub aside: Option<String>,
+    pub backup: Option<String>,
     /// The runs that Back and Forward lead to.
     navigation_history: RunNavigationHistory,
     /// Short, temporary messages.
     pub toasts: ToastQueue,
     /// The progress of a long seek, from 0 to 1, while one is under way.
-    pub working: Option<f32>,
+    pub seek_progress: Option<f32>,
     /// Requests that the UI layer has yet to carry out, such as copying to the clipboard, oldest first.
     pub requests: Vec<AppShellRequest>,
     pub queued_actions: ActionQueue,
@@ -223,10 +223,10 @@ impl State {
             linkable_view_state: LinkableViewState::default(),
             alternative_runs: AlternativeRunsState::default(),
             debugger: debugger::Debugger::default(),
-            home: None,
+            page: None,
             linked_page: None,
             history_editor_page: history_editor::HistoryEditorPage::default(),
-            page: None,
+            overlay: None,
             lesson: None,
             figures: FiguresPageState::default(),
             search: SearchPanelState::default(),
@@ -246,10 +246,10 @@ impl State {
             clipboard: true,
             collects: false,
             page_address: "#".to_owned(),
-            aside: None,
+            backup: None,
             navigation_history: RunNavigationHistory::default(),
             toasts: ToastQueue::default(),
-            working: None,
+            seek_progress: None,
             requests: vec![AppShellRequest::ApplyPreferences],
             queued_actions: ActionQueue::default(),
             wide: false,
@@ -276,7 +276,7 @@ impl State {
         }
         let subject = match &self.lesson {
             _ if self.shown_history_page().is_some() => history_editor::address::TITLE,
-            _ if self.is_welcome_screen() || self.home.is_some() || self.history.is_some() => {
+            _ if self.is_welcome_screen() || self.page.is_some() || self.history.is_some() => {
                 return "Potholes".to_owned();
             }
             Some(course) => &course.lesson().title,

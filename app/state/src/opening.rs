@@ -96,7 +96,7 @@ impl State {
             Err(error) => return Err(error.to_string()),
         };
         if deferred::is_link_awaiting_download(text) {
-            self.defer_until_downloaded(actions::UiAction::OpenText(text.to_owned()));
+            self.defer_until_downloaded(actions::Action::OpenText(text.to_owned()));
             return Ok(());
         }
         if let Some(address) = ProblemAddress::parse(text) {
@@ -129,7 +129,7 @@ impl State {
             None if linked.can_apply_to_current_run() => {}
             None => drop(decode_run(text)?),
         }
-        self.home = None;
+        self.page = None;
         self.apply_link_params(linked);
         self.apply_link_view_params(text);
         Ok(())
@@ -200,7 +200,7 @@ impl State {
         self.linkable_view_state = view_params::LinkableViewState::default();
         self.preview = None;
         self.lesson = None;
-        (self.home, self.page) = (None, None);
+        (self.page, self.overlay) = (None, None);
         self.history = None;
         self.beside = None;
         self.assignment = None;

@@ -60,7 +60,7 @@ impl State {
 
     /// Does one frame's work on the check. Returns whether it needs another frame.
     pub(super) fn poll_order_check(&mut self) -> bool {
-        if self.working.is_some() {
+        if self.seek_progress.is_some() {
             return false;
         }
         if !self.playback.is_awaiting_order_report() && self.orders.search.is_none() {
@@ -124,7 +124,7 @@ impl State {
             );
         }
         self.pause_playback();
-        (self.home, self.page) = (None, None);
+        (self.page, self.overlay) = (None, None);
         self.orders.is_panel_open = true;
         if self.is_board_shown() {
             self.open_board();

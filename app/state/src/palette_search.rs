@@ -23,8 +23,8 @@ use self::matcher::QueryMatcher;
 use super::State;
 use super::pages::address::Page;
 use super::problems::practice::{self, Problem};
-use actions::command::Command as Key;
-use actions::{DebugCommandInfo, SidePanelTab, UiAction};
+use actions::command::MenuCommand;
+use actions::{Action, DebugCommandInfo, SidePanelTab};
 
 /// The category of a search result. Equally good results are listed in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -65,7 +65,7 @@ impl SearchEntryKind {
 #[derive(Clone, Debug, PartialEq)]
 pub enum SearchEntryAction {
     /// Applies these actions in order.
-    Does(Vec<UiAction>),
+    Does(Vec<Action>),
     /// Opens this link or run text.
     Opens(String),
     /// Does nothing, because the entry's text already answers the query. [`all_entries`] never creates such an entry.
@@ -78,7 +78,7 @@ pub struct SearchEntry {
     pub kind: SearchEntryKind,
     pub label: String,
     /// A one-sentence description of the entry, such as a glossary term's definition or a summary of a failure in the gallery.
-    pub told: String,
+    pub description: String,
     /// Other names by which search finds the entry, separated by commas. An entry for a setting, pothole or guarantee has its
     /// command-line name here.
     pub also: &'static str,
@@ -86,22 +86,22 @@ pub struct SearchEntry {
     pub of: &'static str,
     /// The UI command, such as Play or Undo, that the entry runs, if any. It identifies the entry's keyboard shortcut, if there
     /// is one.
-    pub key: Option<Key>,
+    pub key: Option<MenuCommand>,
     /// What choosing the entry does.
     pub chosen: SearchEntryAction,
 }
 
 impl SearchEntry {
-    fn new(kind: SearchEntryKind, label: impl Into<String>, actions: Vec<UiAction>) -> Self {
+    fn new(kind: SearchEntryKind, label: impl Into<String>, actions: Vec<Action>) -> Self {
         let chosen = SearchEntryAction::Does(actions);
-        Self { kind, label: label.into(), told: String::new(), also: "", of: "", key: None, chosen }
+        Self { kind, label: label.into(), description: String::new(), also: "", of: "", key: None, chosen }
     }
 
     fn with_description(self, description: impl Into<String>) -> Self {
-        Self { told: description.into(), ..self }
+        Self { description: description.into(), ..self }
     }
 
-    fn actions_when_chosen(&self) -> &[UiAction] {
+    fn actions_when_chosen(&self) -> &[Action] {
         match &self.chosen {
             SearchEntryAction::Does(actions) => actions,
             SearchEntryAction::Opens(_) | SearchEntryAction::NoAction => &[],
@@ -111,15 +111,14 @@ impl SearchEntry {
     /// The debugger's command that the entry runs, if any.
     pub fn debug_command(&self) -> Option<&'static DebugCommandInfo> {
         match self.actions_when_chosen() {
-            [UiAction::OpenText(address)] => DebugCommandInfo::from_address(address),
+            [Action::OpenText(address)] => DebugCommandInfo::from_address(address),
             _ => None,
         }
     }
 
     /// The practice problem that the entry opens, if any.
     fn problem(&self) -> Option<&'static Problem> {
-        let (SearchEntryKind::Lesson, [UiAction::OpenText(_)]) = (self.kind, self.actions_when_chosen())
-        else {
+        let (SearchEntryKind::Lesson, [Action::OpenText(_)]) = (self.kind, self.actions_when_chosen()) else {
             return None;
         };
         practice::problems().iter().find(|problem| problem.assignment.title == self.label)
@@ -127,12 +126,12 @@ impl SearchEntry {
 
     fn is_page(&self) -> bool {
         self.kind == SearchEntryKind::AppCommand
-            && matches!(self.actions_when_chosen(), [UiAction::OpenText(link)] if Page::from_link(link).is_some())
+            && matches!(self.actions_when_chosen(), [Action::OpenText(link)] if Page::from_link(link).is_some())
     }
 
     fn is_guarantee(&self) -> bool {
         self.kind == SearchEntryKind::GlossaryTerm
-            && self.actions_when_chosen().contains(&UiAction::ShowTab(SidePanelTab::Verdict))
+            && self.actions_when_chosen().contains(&Action::ShowTab(SidePanelTab::Verdict))
     }
 
     /// The category that is shown beside the entry in search results, such as "Lesson" or "Guarantee".
@@ -141,7 +140,7 @@ impl SearchEntry {
             _ if self.is_guarantee() => "Guarantee",
             _ if self.is_page() => "Page",
             // The released kinds have no variant for a practice problem, which ranks like a lesson but opens as a link.
-            SearchEntryKind::Lesson if matches!(self.actions_when_chosen()[..], [UiAction::OpenText(_)]) => {
+            SearchEntryKind::Lesson if matches!(self.actions_when_chosen()[..], [Action::OpenText(_)]) => {
                 "Problem"
             }
             kind => kind.display_name(),

@@ -64,7 +64,7 @@ impl State {
 
     /// The ways to save what the stage shows, each with its label. The debugger, exercises and pages have no stage.
     pub fn picture_menu_entries(&self) -> impl Iterator<Item = (&'static str, ExportRequest)> {
-        let is_covered = self.home.is_some() || self.history.is_some() || self.shown_problem().is_some();
+        let is_covered = self.page.is_some() || self.history.is_some() || self.shown_problem().is_some();
         let has_own_layout = self.is_welcome_screen()
             || self.is_debugging()
             || self.shown_exercise().is_some()
@@ -162,7 +162,7 @@ impl State {
         };
 
         // During a seek, the trace may not have reached the moment shown.
-        let inputs = self.working.is_none().then(|| LessonSceneInputs {
+        let inputs = self.seek_progress.is_none().then(|| LessonSceneInputs {
             occasion: self.occasion(),
             phase: open.phase(),
             trace_version: self.playback.trace_version(),

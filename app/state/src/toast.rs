@@ -1,6 +1,6 @@
 //! Toasts: short, temporary messages that report an action's result or why it failed. Screen readers announce them too.
 
-use actions::UiAction;
+use actions::Action;
 
 /// A short notification that disappears after a while.
 #[derive(Clone, Debug, PartialEq)]
@@ -8,7 +8,7 @@ pub struct Toast {
     /// The message's text.
     pub text: String,
     /// The message's buttons, each with a label and an action.
-    pub ways: Vec<(&'static str, UiAction)>,
+    pub buttons: Vec<(&'static str, Action)>,
     /// The number of seconds until it disappears.
     pub left: f64,
 }
@@ -37,12 +37,12 @@ impl ToastQueue {
 
     /// Shows a message and removes the earlier ones that have no buttons.
     pub(super) fn replace_messages(&mut self, text: String) {
-        self.visible_toasts.retain(|toast| !toast.ways.is_empty());
+        self.visible_toasts.retain(|toast| !toast.buttons.is_empty());
         self.show_message(text);
     }
 
     /// Shows a message with buttons, each given as a label and an action.
-    pub fn show_with_buttons(&mut self, text: impl Into<String>, buttons: Vec<(&'static str, UiAction)>) {
+    pub fn show_with_buttons(&mut self, text: impl Into<String>, buttons: Vec<(&'static str, Action)>) {
         let text = text.into();
         if text.is_empty() {
             return;
@@ -50,10 +50,10 @@ impl ToastQueue {
         self.visible_toasts.retain(|toast| toast.text != text);
         let read = BASE_DISPLAY_SECONDS + DISPLAY_SECONDS_PER_CHARACTER * text.chars().count() as f64;
         let seconds_left = if buttons.is_empty() { read } else { DISPLAY_SECONDS_WITH_BUTTONS };
-        self.visible_toasts.push(Toast { text, ways: buttons, left: seconds_left });
+        self.visible_toasts.push(Toast { text, buttons: buttons, left: seconds_left });
         while self.visible_toasts.len() > MAX_TOASTS {
             // Toasts without buttons are dropped first.
-            let oldest = self.visible_toasts.iter().position(|toast| toast.ways.is_empty()).unwrap_or(0);
+            let oldest = self.visible_toasts.iter().position(|toast| toast.buttons.is_empty()).unwrap_or(0);
             self.visible_toasts.remove(oldest);
         }
     }

@@ -1,6 +1,6 @@
 //! Carries out the window's commands, which come from keyboard shortcuts, buttons and the command palette.
 
-use actions::command::{Command as Key, CommandCategory};
+use actions::command::{CommandCategory, MenuCommand};
 use actions::{AppPage, SidePanelTab, WindowLayoutMode};
 use sim::{EventId, RunPosition};
 
@@ -11,7 +11,7 @@ use super::{AppShellRequest, State};
 
 impl State {
     /// Runs a UI command, such as Play or Undo, whether it comes from a keyboard shortcut, a button or the command palette.
-    pub fn run_ui_command(&mut self, ui_command: Key) {
+    pub fn run_ui_command(&mut self, ui_command: MenuCommand) {
         match ui_command.entry().topic {
             CommandCategory::Playback => match &mut self.history {
                 Some(history) => history.handle_playback_command(ui_command),
@@ -23,25 +23,25 @@ impl State {
         }
     }
 
-    fn run_playback_command(&mut self, ui_command: Key) {
+    fn run_playback_command(&mut self, ui_command: MenuCommand) {
         let forwards = self.pace.motion == PlaybackDirection::Forwards;
         match ui_command {
-            Key::PlayOrPause if self.pace.is_playing() => self.pause_playback(),
-            Key::PlayOrPause => self.start_playing(PlaybackDirection::Forwards),
-            Key::Play if forwards => self.step_playback_speed(true),
-            Key::Play => self.start_playing(PlaybackDirection::Forwards),
-            Key::Pause => self.pause_playback(),
-            Key::PlayBackwards => self.start_playing(PlaybackDirection::Backwards),
-            Key::PlaySlower => self.step_playback_speed(false),
-            Key::PlayFaster => self.step_playback_speed(true),
-            Key::GoToStart => self.seek(RunPosition::START),
-            Key::GoToEnd => self.seek(self.playback.latest_simulated_moment()),
-            Key::StepBack | Key::PreviousKeyEvent => {
+            MenuCommand::PlayOrPause if self.pace.is_playing() => self.pause_playback(),
+            MenuCommand::PlayOrPause => self.start_playing(PlaybackDirection::Forwards),
+            MenuCommand::Play if forwards => self.step_playback_speed(true),
+            MenuCommand::Play => self.start_playing(PlaybackDirection::Forwards),
+            MenuCommand::Pause => self.pause_playback(),
+            MenuCommand::PlayBackwards => self.start_playing(PlaybackDirection::Backwards),
+            MenuCommand::PlaySlower => self.step_playback_speed(false),
+            MenuCommand::PlayFaster => self.step_playback_speed(true),
+            MenuCommand::GoToStart => self.seek(RunPosition::START),
+            MenuCommand::GoToEnd => self.seek(self.playback.latest_simulated_moment()),
+            MenuCommand::StepBack | MenuCommand::PreviousKeyEvent => {
                 self.pause_playback();
-                let actor = self.actor_to_step_through().filter(|_| ui_command == Key::StepBack);
+                let actor = self.actor_to_step_through().filter(|_| ui_command == MenuCommand::StepBack);
                 let moved = match (ui_command, actor) {
                     (_, Some(actor)) => self.step_back_through(actor),
-                    (Key::StepBack, None) => self.playback.step_back(),
+                    (MenuCommand::StepBack, None) => self.playback.step_back(),
                     _ => self.playback.try_seek_previous_significant_event(),
                 };
                 if moved {
@@ -59,16 +59,16 @@ impl State {
         }
     }
 
-    fn step_to_next_event(&mut self, ui_command: Key) {
+    fn step_to_next_event(&mut self, ui_command: MenuCommand) {
         self.pause_playback();
         if self.is_prediction_pending() {
             return self.toasts.show_message(super::MAKE_PREDICTION_FIRST_MESSAGE);
         }
         let from = self.playback.view().events;
-        let actor = self.actor_to_step_through().filter(|_| ui_command == Key::StepForward);
+        let actor = self.actor_to_step_through().filter(|_| ui_command == MenuCommand::StepForward);
         let moved = match (ui_command, actor) {
             (_, Some(actor)) => return self.step_forward_through(actor),
-            (Key::StepForward, None) => self.playback.try_step_one_event(),
+            (MenuCommand::StepForward, None) => self.playback.try_step_one_event(),
             _ => self.playback.try_seek_next_significant_event(),
         };
         if moved {
@@ -101,17 +101,17 @@ impl State {
         self.saved.preferences.pace = self.pace.factor;
     }
 
-    fn run_fault_command(&mut self, ui_command: Key) {
+    fn run_fault_command(&mut self, ui_command: MenuCommand) {
         match faults::commands_for_fault_key(ui_command, &self.selection, self.playback.view(), self.lab()) {
             Ok(commands) => commands.into_iter().for_each(|command| self.run_sim_command(command)),
             Err(error) => self.toasts.show_message(error),
         }
     }
 
-    fn run_edit_command(&mut self, ui_command: Key) {
+    fn run_edit_command(&mut self, ui_command: MenuCommand) {
         match ui_command {
-            Key::Undo => self.undo(),
-            Key::Redo => match self.playback.redo() {
+            MenuCommand::Undo => self.undo(),
+            MenuCommand::Redo => match self.playback.redo() {
                 Some(command_text) => {
                     self.rearm_alerts_after_run_edit();
                     let command_text = self.lab().names().reformat_with_aliases(&command_text);
@@ -120,7 +120,7 @@ impl State {
                 None if self.navigate_run_history(false) => {}
                 None => self.toasts.show_message("Nothing to redo"),
             },
-            Key::CopyLink => match self.link_with_recorded_program_output() {
+            MenuCommand::CopyLink => match self.link_with_recorded_program_output() {
                 Some(link) => {
                     self.requests.push(AppShellRequest::Copy(link));
                     // A lesson holds back a run that would give its question away.
@@ -136,15 +136,15 @@ impl State {
                     );
                 }
             },
-            Key::AddCaption => self.apply_summary_action(actions::RunSummaryAction::EditCaption),
-            Key::RunUntil => self.requests.push(AppShellRequest::OpenRunUntilDialog),
-            Key::Export => self.requests.push(AppShellRequest::OpenExportDialog),
-            Key::ShowCommandList => self.show_tab(SidePanelTab::Commands),
-            Key::ShowLabSettings => self.show_tab(SidePanelTab::Settings),
-            Key::SendRequest => self.show_tab(SidePanelTab::ClientRequests),
-            Key::CompareSideBySide => self.show_tab(SidePanelTab::Comparison),
-            Key::SearchForViolation => self.show_tab(SidePanelTab::ViolationSearch),
-            Key::EditProgram => self.show_tab(SidePanelTab::CodeEditor),
+            MenuCommand::AddCaption => self.apply_summary_action(actions::RunSummaryAction::EditCaption),
+            MenuCommand::RunUntil => self.requests.push(AppShellRequest::OpenRunUntilDialog),
+            MenuCommand::Export => self.requests.push(AppShellRequest::OpenExportDialog),
+            MenuCommand::ShowCommandList => self.show_tab(SidePanelTab::Commands),
+            MenuCommand::ShowLabSettings => self.show_tab(SidePanelTab::Settings),
+            MenuCommand::SendRequest => self.show_tab(SidePanelTab::ClientRequests),
+            MenuCommand::CompareSideBySide => self.show_tab(SidePanelTab::Comparison),
+            MenuCommand::SearchForViolation => self.show_tab(SidePanelTab::ViolationSearch),
+            MenuCommand::EditProgram => self.show_tab(SidePanelTab::CodeEditor),
             _ => {}
         }
     }
@@ -172,40 +172,40 @@ impl State {
         }
     }
 
-    fn run_page_or_panel_command(&mut self, ui_command: Key) {
+    fn run_page_or_panel_command(&mut self, ui_command: MenuCommand) {
         match ui_command {
-            Key::OpenCommandPalette => self.requests.push(AppShellRequest::OpenPalette),
-            Key::GoHome => self.open_page(Some(AppPage::Home)),
-            Key::BrowseLessons => self.open_page(Some(AppPage::Lessons)),
-            Key::BrowseLabs => self.open_page(Some(AppPage::Labs)),
-            Key::ShowCausedFailures => self.page = Some(AppPage::UserViolationList),
-            Key::ShowGlossary => self.page = Some(AppPage::Glossary),
-            Key::ShowPreferences => self.page = Some(AppPage::Settings),
-            Key::ShowFailureGallery => self.open_page(Some(AppPage::FailureGallery)),
-            Key::CreateAssignment => self.page = Some(AppPage::CreateAssignment),
-            Key::StartPresentation if self.stage == WindowLayoutMode::Presentation => {
+            MenuCommand::OpenCommandPalette => self.requests.push(AppShellRequest::OpenPalette),
+            MenuCommand::GoHome => self.open_page(Some(AppPage::Home)),
+            MenuCommand::BrowseLessons => self.open_page(Some(AppPage::Lessons)),
+            MenuCommand::BrowseLabs => self.open_page(Some(AppPage::Labs)),
+            MenuCommand::ShowCausedFailures => self.overlay = Some(AppPage::UserViolationList),
+            MenuCommand::ShowGlossary => self.overlay = Some(AppPage::Glossary),
+            MenuCommand::ShowPreferences => self.overlay = Some(AppPage::Settings),
+            MenuCommand::ShowFailureGallery => self.open_page(Some(AppPage::FailureGallery)),
+            MenuCommand::CreateAssignment => self.overlay = Some(AppPage::CreateAssignment),
+            MenuCommand::StartPresentation if self.stage == WindowLayoutMode::Presentation => {
                 self.set_window_mode(WindowLayoutMode::AllPanels)
             }
-            Key::StartPresentation => {
-                self.page = None;
+            MenuCommand::StartPresentation => {
+                self.overlay = None;
                 self.set_window_mode(WindowLayoutMode::Presentation);
             }
-            Key::ShowConsistencyModels => self.page = Some(AppPage::ConsistencyModels),
-            Key::ShowFigures => self.page = Some(AppPage::Figures),
-            Key::NextLabView if self.is_debugging() => self.close_debugger(),
-            Key::NextLabView if self.shown_scene().is_some() => self.open_workbench(),
-            Key::NextLabView => self.show_next_view(),
-            Key::ToggleNodePointOfView => {
+            MenuCommand::ShowConsistencyModels => self.overlay = Some(AppPage::ConsistencyModels),
+            MenuCommand::ShowFigures => self.overlay = Some(AppPage::Figures),
+            MenuCommand::NextLabView if self.is_debugging() => self.close_debugger(),
+            MenuCommand::NextLabView if self.shown_scene().is_some() => self.open_workbench(),
+            MenuCommand::NextLabView => self.show_next_view(),
+            MenuCommand::ToggleNodePointOfView => {
                 self.leave_scene();
                 self.toggle_actor_point_of_view();
             }
-            Key::ToggleInspector
+            MenuCommand::ToggleInspector
                 if self.shown_scene().is_some() && (self.lesson.is_some() || !self.is_inspector_shown()) =>
             {
                 self.show_tab(SidePanelTab::Inspector)
             }
-            Key::ToggleInspector if self.is_debugging() => self.show_tab(SidePanelTab::Inspector),
-            Key::ToggleInspector => {
+            MenuCommand::ToggleInspector if self.is_debugging() => self.show_tab(SidePanelTab::Inspector),
+            MenuCommand::ToggleInspector => {
                 // A story's scene goes with the panel that tells it.
                 if self.shown_scene().is_some()
                     && self.visible_summary().is_none()
@@ -218,7 +218,7 @@ impl State {
                 // A wide window hides the inspector. A narrow one only closes its drawer.
                 (layout.inspector, layout.drawer) = (!shown || !wide, !shown);
             }
-            Key::ToggleTheme => {
+            MenuCommand::ToggleTheme => {
                 let preferences = &mut self.saved.preferences;
                 preferences.theme = match preferences.theme {
                     ThemeChoice::Dark => ThemeChoice::Light,
@@ -227,7 +227,7 @@ impl State {
                 };
                 self.requests.push(AppShellRequest::ApplyPreferences);
             }
-            Key::ShowWelcomeScreen => self.return_to_welcome_screen(),
+            MenuCommand::ShowWelcomeScreen => self.return_to_welcome_screen(),
             _ => {}
         }
     }

@@ -31,7 +31,7 @@ fn a_picture_is_the_same_with_aliases_and_titles() {
     let folder = Folder::new();
     let file = folder.file("a.png");
     let lab = catalog::lab("raft").unwrap();
-    let tab = run::Playback::new(run::Run::new(lab)).view().strips[0].title;
+    let tab = run::Playback::new(run::Run::new(lab)).view().state_panels[0].title;
     let picture = |option: &str, value: &str| {
         let said = say(&["picture", "raft", "--for", "1s", "--size", "640x400", option, value, "-o", &file]);
         assert_eq!((said.code, said.err.as_str()), (EXIT_OK, ""));

@@ -1,7 +1,7 @@
 //! Two runs side by side.
 
 use super::{DESK, PHONE, harness, lab, snapshot, until};
-use actions::{ComparisonAction, ComparisonVariation, SidePanelTab, UiAction};
+use actions::{Action, ComparisonAction, ComparisonVariation, SidePanelTab};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Theme};
 use egui_kittest::kittest::Queryable;
@@ -40,7 +40,7 @@ fn a_compared_lab_gets_the_same_faults() {
     window
         .state_mut()
         .state_mut()
-        .apply_action(UiAction::Do(sim::command::parse_command("crash n2").expect("a command")));
+        .apply_action(Action::Do(sim::command::parse_command("crash n2").expect("a command")));
     window.run_steps(3);
     window.run();
     let beside = window.state().state().beside.as_ref().expect("it stands");
@@ -73,12 +73,12 @@ fn compared() -> State {
     let mut state = lab("raft", 8, &["read_without_asking=on"]);
     state.wide = true;
     state.playback.jump_to(RunPosition::end_of(Time::millis(2_000)));
-    state.apply_action(UiAction::Do(sim::command::parse_command("cut @leader").expect("a command")));
-    state.apply_action(UiAction::ShowTab(SidePanelTab::Comparison));
-    state.apply_action(UiAction::Beside(ComparisonAction::Compare(ComparisonVariation::Setting(
+    state.apply_action(Action::Do(sim::command::parse_command("cut @leader").expect("a command")));
+    state.apply_action(Action::ShowTab(SidePanelTab::Comparison));
+    state.apply_action(Action::Comparison(ComparisonAction::Compare(ComparisonVariation::Setting(
         "read_without_asking=off".to_owned(),
     ))));
-    state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(6_000))));
+    state.apply_action(Action::Seek(RunPosition::end_of(Time::millis(6_000))));
     while state.tick(0.1) {}
     state
 }

@@ -5,7 +5,7 @@ mod fixes;
 mod results;
 
 use super::{DESK, PHONE, harness, lab, snapshot, until};
-use actions::{SidePanelTab, UiAction};
+use actions::{Action, SidePanelTab};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Theme};
 use egui_kittest::kittest::Queryable;
@@ -27,7 +27,7 @@ fn settle(window: &mut Window) {
     window.run_steps(3);
 }
 
-fn act(window: &mut Window, action: UiAction) {
+fn act(window: &mut Window, action: Action) {
     window.state_mut().state_mut().apply_action(action);
     settle(window);
 }
@@ -70,7 +70,7 @@ fn a_shortcut_opens_the_search_and_its_result_is_shown_at_the_violation() {
     window.get_by_label(if has_found { "Not linearizable" } else { "Trying to violate Linearizability" });
     window.get_by_role_and_label(Role::Button, "Stop");
     until(&mut window, |state| !state.search.is_running());
-    until(&mut window, |state| state.working.is_none());
+    until(&mut window, |state| state.seek_progress.is_none());
     window.run();
     let state = window.state().state();
     let (found, broken, _) =
@@ -94,14 +94,14 @@ fn a_shortcut_opens_the_search_and_its_result_is_shown_at_the_violation() {
 #[test]
 fn a_lab_opens_with_things_to_try_and_ticks_them() {
     let mut state = lab("raft", 8, &[]);
-    state.apply_action(UiAction::OpenLab("raft"));
+    state.apply_action(Action::OpenLab("raft"));
     state.playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(2_000)));
     let mut window = harness(DESK, state);
     window.run_steps(3);
     window.get_by_label("Try 0/3");
     let state = window.state_mut().state_mut();
-    state.apply_action(UiAction::Do(sim::command::parse_command("crash @leader").unwrap()));
-    state.apply_action(UiAction::Seek(sim::RunPosition::end_of(sim::Time::millis(6_000))));
+    state.apply_action(Action::Do(sim::command::parse_command("crash @leader").unwrap()));
+    state.apply_action(Action::Seek(sim::RunPosition::end_of(sim::Time::millis(6_000))));
     window.run_steps(4);
     window.get_by_label("Try 1/3");
 }
@@ -110,7 +110,7 @@ fn a_lab_opens_with_things_to_try_and_ticks_them() {
 fn an_enabled_pothole_offers_a_search() {
     // This bug takes thousands of runs to find, so the search has no failure to open when it is stopped.
     let mut state = lab("raft", 8, &["lease_under_drift=on"]);
-    state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
+    state.apply_action(Action::ShowTab(SidePanelTab::Settings));
     let mut window = harness(DESK, state);
     window.run();
     // The last one is beside the pothole.
@@ -129,7 +129,9 @@ fn a_ready_made_bug_violates_a_guarantee_in_two_clicks() {
     window.key_press(Key::B);
     window.run();
     window.get_by_label("Plant this bug: Acknowledge before replicating").click();
-    until(&mut window, |state| state.working.is_none() && state.playback.shown_moment().at > sim::Time::ZERO);
+    until(&mut window, |state| {
+        state.seek_progress.is_none() && state.playback.shown_moment().at > sim::Time::ZERO
+    });
     window.run(); // time stands until a hand acts
     window.get_by_label(
         "Partition the leader. It keeps acknowledging writes while the other nodes elect a new leader.",
@@ -164,7 +166,7 @@ fn one_click_searches_a_correct_lab_and_then_offers_a_pothole() {
 #[test]
 fn on_a_phone_it_is_a_tab_of_the_sheet() {
     let mut state = lab("2pc", 8, &[]);
-    state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
+    state.apply_action(Action::ShowTab(SidePanelTab::ViolationSearch));
     let mut window = harness(PHONE, state);
     window.run();
     window.get_by_role_and_label(Role::Tab, "Break it");
@@ -174,6 +176,6 @@ fn on_a_phone_it_is_a_tab_of_the_sheet() {
 #[test]
 fn matches_the_snapshot() {
     let mut state = lab("raft", 8, &["ack_before_fsync=on"]);
-    state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
+    state.apply_action(Action::ShowTab(SidePanelTab::ViolationSearch));
     snapshot("break-form", PHONE, Theme::Light, state);
 }

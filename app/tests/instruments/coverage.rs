@@ -1,6 +1,6 @@
 //! A passed test names the lines that never ran, and the editor marks them until the next edit.
 
-use actions::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
+use actions::{Action, RunEdit, SidePanelTab, ViolationSearchAction};
 use eframe::egui::Role;
 use egui_kittest::kittest::Queryable;
 use state::State;
@@ -24,11 +24,11 @@ fn testing() -> State {
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(lessons::Assignment::parse("echo.md", TASK).unwrap());
     for action in [
-        UiAction::Open(None),
-        UiAction::Edit(RunEdit::Code(PROGRAM.to_owned())),
-        UiAction::Seek(sim::RunPosition::end_of(sim::Time::millis(1_000))),
-        UiAction::ShowTab(SidePanelTab::ViolationSearch),
-        UiAction::Search(ViolationSearchAction::StartSearch),
+        Action::Open(None),
+        Action::Edit(RunEdit::Code(PROGRAM.to_owned())),
+        Action::Seek(sim::RunPosition::end_of(sim::Time::millis(1_000))),
+        Action::ShowTab(SidePanelTab::ViolationSearch),
+        Action::Search(ViolationSearchAction::StartSearch),
     ] {
         state.apply_action(action);
         state.run_frames_until_idle();
@@ -51,7 +51,7 @@ fn links_lead_to_the_untested_lines_until_the_program_is_edited() {
         window.run_steps(3);
         window.get_by_role(Role::MultilineTextInput).type_text(" ");
         for tab in [SidePanelTab::CodeEditor, SidePanelTab::ViolationSearch] {
-            window.state_mut().state_mut().apply_action(UiAction::ShowTab(tab));
+            window.state_mut().state_mut().apply_action(Action::ShowTab(tab));
             window.run_steps(3);
             assert_eq!(window.query_all_by_label_contains("untested").count(), 0, "{tab:?}");
         }

@@ -1,7 +1,7 @@
 //! What a student types in a challenge is never lost.
 
 use super::{DESK, harness};
-use actions::{AppPage, LessonAction, SidePanelTab, UiAction};
+use actions::{Action, AppPage, LessonAction, SidePanelTab};
 use eframe::egui::{Key, Modifiers};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
@@ -14,15 +14,15 @@ use window::App;
 const UNFINISHED: &str = "class Node:\n    def request(self, r):\n        reply(r, {'ec";
 const FINISHED: &str = "class Node:\n    def request(self, r):\n        reply(r, {'echo': r['echo']})";
 
-pub(super) fn apply(window: &mut Harness<'_, App>, action: UiAction) {
+pub(super) fn apply(window: &mut Harness<'_, App>, action: Action) {
     window.state_mut().state_mut().apply_action(action);
-    window.state_mut().state_mut().apply_action(UiAction::ShowTab(SidePanelTab::CodeEditor));
+    window.state_mut().state_mut().apply_action(Action::ShowTab(SidePanelTab::CodeEditor));
     window.run_steps(3);
 }
 
 /// Opens a lesson at its second step, which is the challenge.
 fn open_challenge(window: &mut Harness<'_, App>, lesson: &str) {
-    apply(window, UiAction::Lesson(LessonAction::Begin(format!("{lesson}~mend"))));
+    apply(window, Action::Lesson(LessonAction::Begin(format!("{lesson}~mend"))));
     assert_eq!(window.state().state().lesson.as_ref().map(|course| course.step_index()), Some(1));
 }
 
@@ -56,7 +56,7 @@ fn a_draft_survives_taking_back_another_lesson_and_a_reload() {
     window.get_by_label("Run it").click_accesskit();
     window.run_steps(3);
     assert_eq!(window.state().state().program_text(), Some(FINISHED));
-    apply(&mut window, UiAction::Lesson(LessonAction::RestartStep));
+    apply(&mut window, Action::Lesson(LessonAction::RestartStep));
     assert_eq!(
         (editor(&window).as_str(), window.state().state().program_text()),
         (FINISHED, Some(starter.as_str()))
@@ -70,7 +70,7 @@ fn a_draft_survives_taking_back_another_lesson_and_a_reload() {
 
     let saved = SavedState::from_json(&window.state_mut().state_mut().to_saved_state().to_json()).unwrap();
     let mut window = harness(DESK, State::restore(saved));
-    apply(&mut window, UiAction::Open(None));
+    apply(&mut window, Action::Open(None));
     assert_eq!(editor(&window), UNFINISHED);
     window.get_by_label("Discard my changes").click_accesskit();
     window.run_steps(3);
@@ -80,7 +80,7 @@ fn a_draft_survives_taking_back_another_lesson_and_a_reload() {
 #[test]
 fn even_a_small_discarded_change_can_be_loaded_again() {
     let mut window = harness(DESK, State::at_welcome_screen(SavedState::default()));
-    apply(&mut window, UiAction::OpenLab("yours"));
+    apply(&mut window, Action::OpenLab("yours"));
     replace_text(&mut window, FINISHED);
     press(&mut window, &["Run it"]);
     let edited = format!("{FINISHED}\n# one more line");
@@ -97,7 +97,7 @@ fn a_stage_returns_to_its_starter_and_keeps_the_edited_program() {
     for way in [["Show task", "Start again"], ["More program actions", "Restore the starter code"]] {
         for is_run in [false, true] {
             let mut window = harness(DESK, State::at_welcome_screen(SavedState::default()));
-            apply(&mut window, UiAction::OpenText("#stage=exactly-once".to_owned()));
+            apply(&mut window, Action::OpenText("#stage=exactly-once".to_owned()));
             assert!(window.query_by_label("Start again").is_none());
             press(&mut window, &["Start"]);
             let starter = window.state().state().editor_text().unwrap().to_owned();
@@ -114,7 +114,7 @@ fn a_stage_returns_to_its_starter_and_keeps_the_edited_program() {
                 assert_eq!((state.editor_text(), state.program_text()), (Some(&*starter), Some(&*starter)));
                 assert_eq!(state.earlier_drafts(), [&edited], "{way:?}");
             }
-            apply(&mut window, UiAction::Open(Some(AppPage::AssignmentInstructions)));
+            apply(&mut window, Action::Open(Some(AppPage::AssignmentInstructions)));
             assert!(is_run || window.query_by_label("Start again").is_none());
         }
     }
@@ -154,7 +154,7 @@ fn a_draft_under_its_released_key_stays_with_the_student_who_was_entered() {
 #[test]
 fn the_editor_shows_a_draft_from_elsewhere_and_its_menu_restores_the_conflicting_copy() {
     let mut window = harness(DESK, State::at_welcome_screen(SavedState::default()));
-    apply(&mut window, UiAction::OpenLab("yours"));
+    apply(&mut window, Action::OpenLab("yours"));
     replace_text(&mut window, UNFINISHED);
     let mut other = State::restore(window.state().state().to_saved_state());
     other.save_program_draft(FINISHED);

@@ -1,8 +1,8 @@
 //! The program editor: typing, its place in the window, its printed output, the reference and the lines that ran.
 
 use super::{DESK, PHONE, harness, lab};
-use actions::command::Command;
-use actions::{LessonAction, RunEdit, Selection, SidePanelTab, UiAction};
+use actions::command::MenuCommand;
+use actions::{Action, LessonAction, RunEdit, Selection, SidePanelTab};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers, PointerButton, Pos2, Rect, Vec2, pos2, vec2};
 use egui_kittest::Harness;
@@ -36,10 +36,10 @@ fn request(r) {}
 /// A window in which `program` has run for `millis`.
 fn running(size: Vec2, program: &str, millis: u64) -> Window {
     let mut state = lab("yours", 600, &["load=off"]);
-    state.apply_action(UiAction::Edit(RunEdit::Code(program.to_owned())));
-    state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(millis))));
+    state.apply_action(Action::Edit(RunEdit::Code(program.to_owned())));
+    state.apply_action(Action::Seek(RunPosition::end_of(Time::millis(millis))));
     state.run_frames_until_idle();
-    state.apply_action(UiAction::ShowTab(SidePanelTab::CodeEditor));
+    state.apply_action(Action::ShowTab(SidePanelTab::CodeEditor));
     let mut window = harness(size, state);
     window.run_steps(3);
     window
@@ -47,15 +47,15 @@ fn running(size: Vec2, program: &str, millis: u64) -> Window {
 
 fn challenge(size: Vec2) -> Window {
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.apply_action(UiAction::Lesson(LessonAction::Begin("tell-everybody~mend".to_owned())));
+    state.apply_action(Action::Lesson(LessonAction::Begin("tell-everybody~mend".to_owned())));
     state.run_frames_until_idle();
-    state.apply_action(UiAction::ShowTab(SidePanelTab::CodeEditor));
+    state.apply_action(Action::ShowTab(SidePanelTab::CodeEditor));
     let mut window = harness(size, state);
     window.run_steps(3);
     window
 }
 
-fn apply(window: &mut Window, action: UiAction) {
+fn apply(window: &mut Window, action: Action) {
     window.state_mut().state_mut().apply_action(action);
     window.state_mut().state_mut().run_frames_until_idle();
     window.run_steps(3);
@@ -210,10 +210,10 @@ fn the_editor_stays_whatever_is_selected_and_can_be_hidden_and_shown() {
         let before = (text(&window), editor(&window).width());
         assert!(before.1 > 480.0, "{}", before.1);
         for action in [
-            UiAction::Select(Selection::Actor(ActorId::node(2))),
-            UiAction::Select(Selection::Event(sim::EventId(1))),
-            UiAction::ShowTab(SidePanelTab::Settings),
-            UiAction::ShowTab(SidePanelTab::ViolationSearch),
+            Action::Select(Selection::Actor(ActorId::node(2))),
+            Action::Select(Selection::Event(sim::EventId(1))),
+            Action::ShowTab(SidePanelTab::Settings),
+            Action::ShowTab(SidePanelTab::ViolationSearch),
         ] {
             apply(&mut window, action);
             assert_eq!((text(&window), editor(&window).width()), before);
@@ -264,14 +264,14 @@ fn dragging_the_edge_resizes_the_editor_and_cuts_no_link() {
 fn a_panel_below_the_cluster_expands_until_it_is_closed() {
     let mut window = running(vec2(1_280.0, 800.0), TICKS, 250);
     let top = |window: &Window| window.get_by_label("Close").rect().top();
-    apply(&mut window, UiAction::ShowTab(SidePanelTab::Verdict));
+    apply(&mut window, Action::ShowTab(SidePanelTab::Verdict));
     let (usual, program) = (top(&window), editor(&window));
     for way_back in ["Show the cluster", "Close"] {
         click(&mut window, "Expand this panel");
         assert!(top(&window) < usual - 300.0);
         assert_eq!(editor(&window), program);
         click(&mut window, way_back);
-        apply(&mut window, UiAction::ShowTab(SidePanelTab::Verdict));
+        apply(&mut window, Action::ShowTab(SidePanelTab::Verdict));
         assert_eq!(top(&window), usual);
     }
 }
@@ -295,14 +295,14 @@ fn the_log_follows_playback_and_a_click_seeks() {
     let mut window = running(DESK, TICKS, 50);
     show_output(&mut window);
     assert_eq!(rows(&window), 0);
-    apply(&mut window, UiAction::Seek(RunPosition::end_of(Time::millis(3_050))));
+    apply(&mut window, Action::Seek(RunPosition::end_of(Time::millis(3_050))));
     window.get_by_label_contains("n1: tick 30 (");
     let few = rows(&window);
-    apply(&mut window, UiAction::Seek(RunPosition::end_of(Time::millis(300_050))));
+    apply(&mut window, Action::Seek(RunPosition::end_of(Time::millis(300_050))));
     assert!(window.get_by_label_contains("n1: tick 2999 (").rect().bottom() <= DESK.y + 1.0);
     assert!(rows(&window) <= few + 1 && few < 16, "only the visible rows are laid out");
 
-    apply(&mut window, UiAction::Seek(RunPosition::end_of(Time::millis(2_050))));
+    apply(&mut window, Action::Seek(RunPosition::end_of(Time::millis(2_050))));
     let entry = window.get_by_label_contains("n1: tick 18 (");
     let (label, place) = (entry.accesskit_node().label().unwrap(), entry.rect());
     click(&mut window, &label);
@@ -326,7 +326,7 @@ fn selecting_or_stepping_to_an_event_highlights_the_lines_that_ran() {
     let lines = |window: &Window| window.state().program_panel().highlighted_lines().to_vec();
     let mut window = running(DESK, TICKS, 150);
     assert_eq!(lines(&window), [0; 0]);
-    apply(&mut window, UiAction::Window(Command::StepForward));
+    apply(&mut window, Action::Menu(MenuCommand::StepForward));
     let tick = lines(&window);
     assert!([8, 9, 10, 13].iter().all(|line| tick.contains(line)) && !tick.contains(&11), "{tick:?}");
     window.get_by_label_contains("The highlighted lines ran on n1");
@@ -334,7 +334,7 @@ fn selecting_or_stepping_to_an_event_highlights_the_lines_that_ran() {
     let facts = &window.state().state().playback.trace().facts;
     let start =
         facts.iter().find(|fact| fact.name == "starts" && fact.actor == ActorId::node(2)).unwrap().event;
-    apply(&mut window, UiAction::Select(Selection::Event(start)));
+    apply(&mut window, Action::Select(Selection::Event(start)));
     assert!(lines(&window).contains(&2) && !lines(&window).contains(&4), "{:?}", lines(&window));
 
     select_all(&mut window);
@@ -367,7 +367,7 @@ fn the_reference_opens_beside_the_editor_and_on_a_phone() {
 fn search_finds_the_reference_from_any_lab() {
     for query in testkit::every_nth_unless_deep(["rhai", "python", "language"], 3) {
         let mut window = harness(DESK, lab("raft", 5, &[]));
-        apply(&mut window, UiAction::Window(Command::OpenCommandPalette));
+        apply(&mut window, Action::Menu(MenuCommand::OpenCommandPalette));
         window.get_by_role(Role::TextInput).type_text(query);
         window.run_steps(3);
         window.get_by_label_contains(REFERENCE).click();

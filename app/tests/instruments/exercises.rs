@@ -1,6 +1,6 @@
 //! A lesson's exercises, notes and proofs in the window.
 
-use actions::{LessonAction, UiAction};
+use actions::{Action, LessonAction};
 use eframe::egui::{Key, Theme};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
@@ -137,7 +137,7 @@ fn a_counterexample_is_highlighted_in_the_diagram() {
 #[test]
 fn a_proof_opens_its_failing_runs_and_returns_to_the_learners_run() {
     let mut state = lab("raft", 1, &[]);
-    state.apply_action(UiAction::Lesson(LessonAction::Begin("vote-remembered~proof".to_owned())));
+    state.apply_action(Action::Lesson(LessonAction::Begin("vote-remembered~proof".to_owned())));
     state.playback.issue_command(sim::command::parse_command("crash n1").unwrap()).unwrap();
     let place = |state: &State| {
         (state.playback.run().clone(), state.lesson.as_ref().unwrap().phase(), state.saved.progress.len())

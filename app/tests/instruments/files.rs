@@ -1,6 +1,6 @@
 //! Programs of several files in the editor: tabs, definitions, and the file and line of errors and steps.
 
-use actions::{RunEdit, SidePanelTab, UiAction};
+use actions::{Action, RunEdit, SidePanelTab};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers, PointerButton, Pos2, Rect, Vec2, vec2};
 use egui_kittest::Harness;
@@ -42,10 +42,10 @@ fn program(limit: u32) -> String {
 
 fn running(size: Vec2, program: &str) -> Window {
     let mut state = lab("yours", 600, &["load=off", "language=python"]);
-    state.apply_action(UiAction::Edit(RunEdit::Code(program.to_owned())));
-    state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(150))));
+    state.apply_action(Action::Edit(RunEdit::Code(program.to_owned())));
+    state.apply_action(Action::Seek(RunPosition::end_of(Time::millis(150))));
     state.pause_playback();
-    state.apply_action(UiAction::ShowTab(SidePanelTab::CodeEditor));
+    state.apply_action(Action::ShowTab(SidePanelTab::CodeEditor));
     let mut window = harness(size, state);
     settle(&mut window);
     window

@@ -91,7 +91,7 @@ fn the_model_map_describes_the_history() {
     window
         .state_mut()
         .state_mut()
-        .apply_action(actions::UiAction::Open(Some(actions::AppPage::ConsistencyModels)));
+        .apply_action(actions::Action::Open(Some(actions::AppPage::ConsistencyModels)));
     window.run_steps(3);
     window.run();
     window.get_all_by_label("Linearizability, violated").last().expect("it is listed").click();

@@ -1,8 +1,8 @@
 //! The home page and search, used with a pointer, a keyboard and a screen reader.
 
 use super::{DESK, PHONE, harness, lab, snapshot, until};
-use actions::command::Command;
-use actions::{AppPage, UiAction};
+use actions::command::MenuCommand;
+use actions::{Action, AppPage};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Context, Event, Key, Modifiers, RawInput, Rect, Theme, vec2};
 use egui_kittest::Harness;
@@ -18,7 +18,7 @@ use window::App;
 fn returns() -> State {
     let mut state = lab("raft", 8, &[]);
     state.playback.jump_to(RunPosition::end_of(Time::millis(1_500)));
-    state.apply_action(UiAction::Do(sim::command::parse_command("crash n2").expect("a command")));
+    state.apply_action(Action::Do(sim::command::parse_command("crash n2").expect("a command")));
     state.playback.jump_to(RunPosition::end_of(Time::millis(2_200)));
     for done in ["lost-write", "slow-or-dead", "leader-nobody-hears"] {
         state.saved.progress.entry(done.to_owned()).or_default().finished = true;
@@ -42,7 +42,8 @@ fn the_home_page_fits_in_three_screens() {
     for size in [vec2(1366.0, 768.0), vec2(820.0, 1180.0), PHONE] {
         let mut window = harness(size, returns());
         window.run_steps(3);
-        let last = window.get_by_role_and_label(Role::Link, Command::ShowWelcomeScreen.entry().label).rect();
+        let last =
+            window.get_by_role_and_label(Role::Link, MenuCommand::ShowWelcomeScreen.entry().label).rect();
         assert!(last.bottom() <= 3.0 * size.y, "{last:?} at {size}");
     }
 }
@@ -126,15 +127,15 @@ fn a_returning_user_resumes_in_one_click() {
     window.get_by_role_and_label(Role::Button, "Continue").click();
     window.run();
     let state = window.state().state();
-    assert_eq!((state.home, state.playback.run().commands.len()), (None, 1));
+    assert_eq!((state.page, state.playback.run().commands.len()), (None, 1));
     window.get_by_label_contains("Node n2, down");
     // The logo leads back to the home page.
     window.get_by_label("Potholes").click();
     window.run();
-    assert_eq!(window.state().state().home, Some(AppPage::Home));
+    assert_eq!(window.state().state().page, Some(AppPage::Home));
     window.key_press(Key::Escape);
     window.run();
-    assert_eq!(window.state().state().home, None);
+    assert_eq!(window.state().state().page, None);
 }
 
 #[test]
@@ -169,7 +170,7 @@ fn every_item_has_a_name_and_opens() {
         .get_by_role_and_label(Role::Button, catalog::lab("dynamo").expect("a lab").about().title)
         .click_accesskit();
     until(&mut window, |state| state.playback.run().lab_id() == "dynamo");
-    assert_eq!(window.state().state().home, None);
+    assert_eq!(window.state().state().page, None);
 }
 
 #[test]
@@ -208,7 +209,7 @@ fn home_search_finds_a_run_by_its_common_name() {
     window.key_press(Key::Enter);
     window.run_steps(2);
     let state = window.state().state();
-    assert!(state.home.is_none() && state.pace.is_playing());
+    assert!(state.page.is_none() && state.pace.is_playing());
     // A glossary hit shows its definition.
     let mut window = harness(PHONE, returns());
     window.run();
@@ -223,7 +224,7 @@ fn home_search_finds_a_run_by_its_common_name() {
 #[test]
 fn the_glossary_lists_every_term_and_can_be_filtered() {
     let mut state = lab("raft", 8, &[]);
-    state.apply_action(UiAction::Open(Some(AppPage::Glossary)));
+    state.apply_action(Action::Open(Some(AppPage::Glossary)));
     let mut window = harness(DESK, state);
     window.run_steps(3);
     let top = |name: &str| window.get_by_label(name).rect().top();
@@ -245,7 +246,7 @@ fn clicking_a_suggested_query_searches_for_it() {
     window.run();
     window.key_press(Key::Enter);
     window.run_steps(2);
-    assert!(window.state().state().pace.is_playing() && window.state().state().home.is_none());
+    assert!(window.state().state().pace.is_playing() && window.state().state().page.is_none());
 }
 
 /// Runs one headless frame with these input events.
@@ -262,7 +263,7 @@ fn text_typed_right_after_the_shortcut_reaches_the_search() {
     for home in [None, Some(AppPage::Home)] {
         let mut state = lab("raft", 8, &[]);
         state.playback.jump_to(RunPosition::end_of(Time::millis(1_500)));
-        state.apply_action(UiAction::Open(home));
+        state.apply_action(Action::Open(home));
         let context = Context::default();
         drawing::theme::install_theme(&context);
         let mut app = App::from_state(state);
@@ -291,7 +292,7 @@ fn text_typed_right_after_the_shortcut_reaches_the_search() {
 fn a_newcomer_sees_the_first_screen_and_home_leads_back_to_it() {
     let mut window = harness(DESK, State::restore(SavedState::default()));
     window.run_steps(3);
-    assert_eq!(window.state().state().home, None);
+    assert_eq!(window.state().state().page, None);
     window.get_by_label("Potholes").click();
     window.run_steps(2);
     window.run(); // at home nothing moves
@@ -299,7 +300,7 @@ fn a_newcomer_sees_the_first_screen_and_home_leads_back_to_it() {
     window.get_by_role_and_label(Role::Button, "Start").click();
     window.run_steps(2);
     let state = window.state().state();
-    assert!(state.is_welcome_screen() && state.home.is_none() && state.pace.is_playing());
+    assert!(state.is_welcome_screen() && state.page.is_none() && state.pace.is_playing());
     assert!(home::labs_by_problem_topic().len() > 4);
 }
 
@@ -310,12 +311,12 @@ fn write_your_own_opens_the_editor_from_the_header() {
         window.run();
         let link = window.get_by_role_and_label(Role::Link, "Write your own");
         let settings =
-            window.get_by_role_and_label(Role::Button, Command::ShowPreferences.entry().label).rect();
+            window.get_by_role_and_label(Role::Button, MenuCommand::ShowPreferences.entry().label).rect();
         assert!(link.rect().right() <= settings.left() && link.rect().top() < settings.bottom(), "at {size}");
         link.click();
         window.run_steps(4);
         let state = window.state().state();
-        assert_eq!((state.home, state.lab().about().id), (None, "yours"));
+        assert_eq!((state.page, state.lab().about().id), (None, "yours"));
         window.get_by_role_and_label(Role::MultilineTextInput, "Your program");
     }
 }
@@ -323,14 +324,14 @@ fn write_your_own_opens_the_editor_from_the_header() {
 #[test]
 fn write_your_own_returns_to_a_run_in_progress() {
     let mut state = lab("yours", 8, &[]);
-    state.apply_action(UiAction::Do(sim::command::parse_command("crash n2").expect("a command")));
-    state.apply_action(UiAction::Open(Some(AppPage::Home)));
+    state.apply_action(Action::Do(sim::command::parse_command("crash n2").expect("a command")));
+    state.apply_action(Action::Open(Some(AppPage::Home)));
     let mut window = harness(DESK, state);
     window.run_steps(2);
     window.get_by_role_and_label(Role::Link, "Write your own").click();
     window.run_steps(4);
     let state = window.state().state();
-    assert_eq!((state.home, state.playback.run().commands.len()), (None, 1));
+    assert_eq!((state.page, state.playback.run().commands.len()), (None, 1));
     window.get_by_role_and_label(Role::MultilineTextInput, "Your program");
 }
 
@@ -339,7 +340,7 @@ fn matches_the_snapshot() {
     snapshot("home-desk", DESK, Theme::Dark, returns());
     snapshot("home-phone", PHONE, Theme::Light, returns());
     let mut labs = returns();
-    labs.apply_action(UiAction::Open(Some(AppPage::Labs)));
+    labs.apply_action(Action::Open(Some(AppPage::Labs)));
     snapshot("home-labs", DESK, Theme::Light, labs);
 }
 
@@ -355,5 +356,5 @@ fn a_finger_opens_the_lessons_from_the_menu_of_a_lab() {
     window.run();
     window.drop_at(at);
     window.run();
-    assert_eq!(window.state().state().home, Some(AppPage::Lessons));
+    assert_eq!(window.state().state().page, Some(AppPage::Lessons));
 }

@@ -1,6 +1,6 @@
 //! A link shows what it holds, and becomes the learner's work only if they ask.
 
-use actions::{LessonAction, RunEdit, SidePanelTab, UiAction};
+use actions::{Action, LessonAction, RunEdit, SidePanelTab};
 use eframe::egui::Theme;
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
@@ -35,7 +35,7 @@ const PLACES: [Place; 3] = [Place::Lab, Place::Lesson, Place::Assignment];
 fn opened(text: &str) -> State {
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(Assignment::parse("task.md", text).unwrap());
-    state.apply_action(UiAction::Open(None));
+    state.apply_action(Action::Open(None));
     state.run_frames_until_idle();
     state
 }
@@ -44,13 +44,13 @@ fn opened(text: &str) -> State {
 fn author(place: Place, program: &str) -> State {
     let mut state = State::at_welcome_screen(SavedState::default());
     match place {
-        Place::Lab => state.apply_action(UiAction::OpenLab("yours")),
+        Place::Lab => state.apply_action(Action::OpenLab("yours")),
         Place::Lesson => {
-            state.apply_action(UiAction::Lesson(LessonAction::Begin("first-program~mend".to_owned())))
+            state.apply_action(Action::Lesson(LessonAction::Begin("first-program~mend".to_owned())))
         }
         Place::Assignment => state = opened(ECHO),
     }
-    state.apply_action(UiAction::Edit(RunEdit::Code(program.to_owned())));
+    state.apply_action(Action::Edit(RunEdit::Code(program.to_owned())));
     state.run_frames_until_idle();
     state
 }
@@ -83,7 +83,7 @@ fn own_work(state: &State) -> Vec<(String, String)> {
 
 fn at_editor(state: State) -> Harness<'static, App> {
     let mut window = harness(DESK, state);
-    apply(&mut window, UiAction::Open(None));
+    apply(&mut window, Action::Open(None));
     window
 }
 
@@ -120,7 +120,7 @@ fn a_phone_in_landscape_says_that_the_work_is_from_a_link() {
     for place in [Place::Lesson, Place::Assignment] {
         let state = visit(&author(place, RIGHT), &link_of(&author(place, WRONG)));
         let mut window = harness(eframe::egui::vec2(PHONE.y, PHONE.x), state);
-        apply(&mut window, UiAction::Open(None));
+        apply(&mut window, Action::Open(None));
         window.get_by_label_contains("is from a link");
     }
 }
@@ -135,7 +135,7 @@ fn a_submitted_starter_gets_its_own_marks_and_cannot_be_submitted_again() {
     wait_for(&mut window, "2 of 2 points");
     let before = own_work(window.state().state());
 
-    apply(&mut window, UiAction::OpenText(blank));
+    apply(&mut window, Action::OpenText(blank));
     press(&mut window, &["Submit"]);
     wait_for(&mut window, "0 of 2 points");
     assert!(window.query_by_label("Submission link").is_none() && window.query_by_label("Done").is_none());
@@ -149,7 +149,7 @@ fn a_submitted_starter_gets_its_own_marks_and_cannot_be_submitted_again() {
 fn debugging_a_classmates_program_leaves_a_newcomer_without_work() {
     let link = link_of(&author(Place::Assignment, WRONG));
     let mut window = at_editor(visit(&State::at_welcome_screen(SavedState::default()), &link));
-    apply(&mut window, UiAction::ShowTab(SidePanelTab::ViolationSearch));
+    apply(&mut window, Action::ShowTab(SidePanelTab::ViolationSearch));
     press(&mut window, &["Test"]);
     wait_for(&mut window, "Debug this failure of echoes");
     press(&mut window, &["Debug this failure of echoes"]);
@@ -178,8 +178,8 @@ fn typing_into_a_links_program_loses_neither_text() {
         assert!(window.state().state().is_work_from_link());
         assert_eq!(own_work(window.state().state()), before, "{place:?}");
 
-        apply(&mut window, UiAction::OpenText(link));
-        apply(&mut window, UiAction::Open(None));
+        apply(&mut window, Action::OpenText(link));
+        apply(&mut window, Action::Open(None));
         assert_eq!(editor(&window), WRONG, "{place:?}: the link has not changed");
         press(&mut window, &["Go to my own work"]);
         assert_eq!(editor(&window), RIGHT, "{place:?}");
@@ -220,7 +220,7 @@ fn a_links_program_completes_a_lesson_step_only_once_it_is_adopted() {
 #[test]
 fn back_and_forward_keep_track_of_whose_program_is_open() {
     let mut state = author(Place::Lab, RIGHT);
-    state.apply_action(UiAction::OpenText(link_of(&author(Place::Lab, WRONG))));
+    state.apply_action(Action::OpenText(link_of(&author(Place::Lab, WRONG))));
     let linked = state.run_navigation_index();
     for (index, program) in [(linked - 1, RIGHT), (linked, WRONG)] {
         assert!(state.navigate_to_history_index(index));
@@ -236,7 +236,7 @@ fn a_reload_shows_the_latest_typing_even_after_another_tab_has_saved() {
         let alone = reload(&mut state);
 
         let address = format!("#{}", state.remember_url_fragment().unwrap());
-        state.apply_action(UiAction::OpenLab("raft"));
+        state.apply_action(Action::OpenLab("raft"));
         state.remember_url_fragment();
         for reloaded in [alone, visit(&state, &address)] {
             assert_eq!(
@@ -254,7 +254,7 @@ fn a_link_shows_its_own_answers_and_another_students_variant_stays_theirs() {
         let mut state = opened(&personalize(QUIZ, student, &[]));
         let text = personalize(QUIZ, student, &[answer.to_owned()]);
         let params = format!("&assignment={}", lessons::format::link_encoding::encode_text_for_url(&text));
-        state.apply_action(UiAction::Assign(Some(params)));
+        state.apply_action(Action::Assign(Some(params)));
         state
     };
     let text = |state: &State| state.assignment.as_ref().unwrap().definition().text.clone();
@@ -276,7 +276,7 @@ fn a_link_shows_its_own_answers_and_another_students_variant_stays_theirs() {
 #[test]
 fn a_friends_solution_wins_a_puzzle_only_once_it_is_adopted() {
     let mut friend = opened(PUZZLE);
-    friend.apply_action(UiAction::Do(sim::command::parse_command("crash n2").unwrap()));
+    friend.apply_action(Action::Do(sim::command::parse_command("crash n2").unwrap()));
     friend.run_frames_until_idle();
 
     let mut window = harness(DESK, visit(&opened(PUZZLE), &link_of(&friend)));
@@ -293,7 +293,7 @@ fn a_friends_solution_wins_a_puzzle_only_once_it_is_adopted() {
 fn matches_the_snapshots() {
     let linked = |place| {
         let mut state = visit(&author(place, RIGHT), &link_of(&author(place, WRONG)));
-        state.apply_action(UiAction::ShowTab(SidePanelTab::CodeEditor));
+        state.apply_action(Action::ShowTab(SidePanelTab::CodeEditor));
         state
     };
     snapshot("linked-program", DESK, Theme::Light, linked(Place::Lab));
@@ -304,9 +304,9 @@ fn matches_the_snapshots() {
 fn an_assignment_s_program_does_not_become_the_lab_s() {
     let mut state = author(Place::Lab, RIGHT);
     state.open_assignment(Assignment::parse("task.md", ECHO).unwrap());
-    state.apply_action(UiAction::Edit(RunEdit::Code(WRONG.to_owned())));
+    state.apply_action(Action::Edit(RunEdit::Code(WRONG.to_owned())));
 
-    state.apply_action(UiAction::OpenLab("yours"));
+    state.apply_action(Action::OpenLab("yours"));
     assert_eq!(state.program_text(), Some(RIGHT));
 }
 
@@ -314,7 +314,7 @@ fn an_assignment_s_program_does_not_become_the_lab_s() {
 fn drafts_of_the_same_length_have_different_labels() {
     let mut state = author(Place::Lab, RIGHT);
     for program in [WRONG, "class Node: pass"] {
-        state.apply_action(UiAction::Edit(RunEdit::Code(program.to_owned())));
+        state.apply_action(Action::Edit(RunEdit::Code(program.to_owned())));
     }
 
     let mut window = at_editor(state);

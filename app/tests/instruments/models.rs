@@ -1,7 +1,7 @@
 //! The map of consistency models.
 
 use super::{DESK, PHONE, harness, snapshot};
-use actions::{AppPage, ConsistencyMapAction, UiAction};
+use actions::{Action, AppPage, ConsistencyMapAction};
 use check::isolation::lattice::Model;
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Theme};
@@ -46,14 +46,14 @@ fn a_model_is_explained_and_its_proof_leads_to_the_moment() {
     window.drop_at(at);
     window.run();
     let state = window.state().state();
-    assert!(state.page.is_none());
+    assert!(state.overlay.is_none());
     assert!(state.playback.shown_moment().at < state.playback.run().end);
 }
 
 #[test]
 fn a_phone_lists_the_models() {
     let mut window = harness(PHONE, broken());
-    window.state_mut().state_mut().apply_action(UiAction::Open(Some(AppPage::ConsistencyModels)));
+    window.state_mut().state_mut().apply_action(Action::Open(Some(AppPage::ConsistencyModels)));
     window.run_steps(4);
     window.run();
     window.get_all_by_label("Linearizability, violated").last().expect("it is listed").click();
@@ -65,8 +65,8 @@ fn a_phone_lists_the_models() {
 #[test]
 fn matches_the_snapshot() {
     let mut state = broken();
-    state.apply_action(UiAction::Open(Some(AppPage::ConsistencyModels)));
+    state.apply_action(Action::Open(Some(AppPage::ConsistencyModels)));
     while state.tick(0.1) {}
-    state.apply_action(UiAction::Models(ConsistencyMapAction::Choose(Model::Linearizable)));
+    state.apply_action(Action::Models(ConsistencyMapAction::Choose(Model::Linearizable)));
     snapshot("models", PHONE, Theme::Light, state);
 }

@@ -1,6 +1,6 @@
 //! An assignment's named tests, and the stages of the project. The browser scenario `named-tests` makes the same journey.
 
-use actions::{SidePanelTab, UiAction};
+use actions::{Action, SidePanelTab};
 use eframe::egui::{Key, Modifiers, Role, Theme};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
@@ -157,7 +157,7 @@ fn partly_tested() -> State {
         wait_for(&mut window, &format!("{test}: {result}"));
     }
     let state = window.state_mut().state_mut();
-    state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
+    state.apply_action(Action::ShowTab(SidePanelTab::ViolationSearch));
     state.run_frames_until_idle();
     std::mem::replace(state, opened())
 }

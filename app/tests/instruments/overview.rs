@@ -1,7 +1,7 @@
 //! The Overview tab: no text in a lab's picture overlaps other text, and a picture can be edited by hand.
 
-use actions::command::Command;
-use actions::{OVERVIEW_TAB_ID, SidePanelTab, UiAction};
+use actions::command::MenuCommand;
+use actions::{Action, OVERVIEW_TAB_ID, SidePanelTab};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Vec2, vec2};
 use egui_kittest::kittest::Queryable;
@@ -16,7 +16,7 @@ const SIZES: [Vec2; 3] = [DESK, PHONE, vec2(1920.0, 1080.0)];
 
 /// The overlaps between texts in the picture of a state, at each size.
 fn overlaps(name: &str, mut state: State) -> Vec<String> {
-    state.apply_action(UiAction::ShowStrip(OVERVIEW_TAB_ID.to_owned()));
+    state.apply_action(Action::ShowView(OVERVIEW_TAB_ID.to_owned()));
     state.saved.layout.sheet = SidePanelTab::LabSpecificViews;
     let mut window = harness(DESK, state);
     let mut found = Vec::new();
@@ -89,16 +89,16 @@ fn every_gallery_failure_is_marked_in_its_picture_without_overlaps() {
 #[test]
 fn a_lab_or_a_puzzle_opens_on_its_own_figure() {
     let mut paxos = lab("raft", 8, &[]);
-    paxos.apply_action(UiAction::OpenLab("paxos"));
+    paxos.apply_action(Action::OpenLab("paxos"));
 
     // The lab's own figure is another one, and this one is drawn only on request.
     let mut puzzle = lab("raft", 8, &[]);
     puzzle.open_link_or_run_text("problem=back-from-the-dead").unwrap();
-    puzzle.apply_action(UiAction::Open(None));
-    puzzle.apply_action(UiAction::Do(sim::command::parse_command("put c1 list=tea to n1").unwrap()));
+    puzzle.apply_action(Action::Open(None));
+    puzzle.apply_action(Action::Do(sim::command::parse_command("put c1 list=tea to n1").unwrap()));
 
     for (mut state, figure) in [(paxos, "votes"), (puzzle, "sides")] {
-        state.apply_action(UiAction::Window(Command::Pause));
+        state.apply_action(Action::Menu(MenuCommand::Pause));
         state.playback.jump_to(RunPosition::end_of(Time::millis(3_000)));
         let title = state.playback.extra_picture(figure).unwrap().title;
         let mut window = harness(DESK, state);

@@ -109,7 +109,7 @@ fn secrets(assignment: &Assignment) -> Vec<String> {
 /// What search, the page's JSON and the readable part of the URL say.
 fn outside_the_page(state: &State) -> String {
     let entries = palette_search::all_entries(state);
-    let entries: Vec<_> = entries.iter().map(|entry| (&entry.label, &entry.told)).collect();
+    let entries: Vec<_> = entries.iter().map(|entry| (&entry.label, &entry.description)).collect();
     let url = state.url_fragment().unwrap();
     let names_problem =
         |part: &str| ["assignment=", "problem=", "resume="].iter().any(|it| part.starts_with(it));
@@ -197,7 +197,7 @@ fn an_incident_is_failed_and_then_won() {
         finish_test(&mut window, "Test the remedy");
         window.get_by_label("Solved in 4 attempts");
         press(&mut window, Role::Link, "Replay the incident with nothing hidden");
-        until(&mut window, |state| state.working.is_none());
+        until(&mut window, |state| state.seek_progress.is_none());
         assert_eq!(
             window.state().state().playback.run().parameters,
             assignment.given.as_ref().unwrap().run.parameters
@@ -249,7 +249,7 @@ fn a_miss_opens_as_a_run_and_the_design_survives_a_reload() {
 fn the_failure_of_a_bug_problem_offers_only_its_authors_clues() {
     let text = built_in_text("bug-duplicate-id").unwrap().replace("self.limit on n1", "`self.limit` on n1");
     let mut state = opened(&text);
-    state.apply_action(actions::UiAction::Open(None));
+    state.apply_action(actions::Action::Open(None));
     let mut window = harness(DESK, state);
     window.run_steps(2);
     window.get_by_label("Debug").click();
@@ -266,7 +266,7 @@ fn the_failure_of_a_bug_problem_offers_only_its_authors_clues() {
 fn a_reloaded_puzzle_keeps_its_clue_and_offers_another_tabs_copy() {
     let [mut state, other] = ["partition n3", "crash n1"].map(|command| {
         let mut state = opened(built_in_text("two-bullies").unwrap());
-        state.apply_action(actions::UiAction::Do(sim::command::parse_command(command).unwrap()));
+        state.apply_action(actions::Action::Do(sim::command::parse_command(command).unwrap()));
         state.run_frames_until_idle();
         state
     });
@@ -329,12 +329,12 @@ fn a_puzzles_card_and_task_are_beside_the_run() {
 
 #[test]
 fn on_a_phone_a_new_selection_starts_in_view_and_moves_no_tab() {
-    use actions::{Selection, SidePanelTab, UiAction};
+    use actions::{Action, Selection, SidePanelTab};
     let mut state = opened(built_in_text("free-money").unwrap());
-    state.apply_action(UiAction::Open(None));
+    state.apply_action(Action::Open(None));
     let mut window = harness(PHONE, state);
     let select = |window: &mut Harness<'_, App>, selection| {
-        for action in [UiAction::Select(selection), UiAction::ShowTab(SidePanelTab::Inspector)] {
+        for action in [Action::Select(selection), Action::ShowTab(SidePanelTab::Inspector)] {
             window.state_mut().state_mut().apply_action(action);
         }
         window.run_steps(5);

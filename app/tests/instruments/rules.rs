@@ -1,6 +1,6 @@
 //! Rule cards in the window: the rule that fired, the line that a pothole changes, and the reasons for an election.
 
-use actions::{RULES_TAB_ID, RunEdit, Selection, SidePanelTab, UiAction};
+use actions::{Action, RULES_TAB_ID, RunEdit, Selection, SidePanelTab};
 use egui_kittest::kittest::Queryable;
 use sim::{RunPosition, Time};
 use state::State;
@@ -20,11 +20,11 @@ fn a_selected_event_shows_its_rule_and_the_values_compared() {
     let grant = firings.iter().find(|firing| firing.rule_id == "grant").unwrap();
     assert!(grant.source_location.file().ends_with("service.rs"), "{}", grant.source_location);
     let sentence = format!("Lock service n2 {}.", grant.explanation);
-    state.apply_action(UiAction::ShowStrip(RULES_TAB_ID.to_owned()));
+    state.apply_action(Action::ShowView(RULES_TAB_ID.to_owned()));
     let mut window = harness(DESK, state);
     window.run_steps(3);
     assert_eq!(window.query_all_by_label(&sentence).count(), 0);
-    window.state_mut().state_mut().apply_action(UiAction::Select(Selection::Event(grant.event)));
+    window.state_mut().state_mut().apply_action(Action::Select(Selection::Event(grant.event)));
     window.run_steps(3);
     assert!(sentence.contains("grants token 1"), "{sentence}");
     assert_eq!(window.query_all_by_label(&sentence).count(), 2, "on the card and in the inspector");
@@ -34,15 +34,15 @@ fn a_selected_event_shows_its_rule_and_the_values_compared() {
 fn enabling_a_pothole_shows_the_line_that_it_changes() {
     const BUGGY: &str = "if anyone holds the lock:";
     let mut state = lab("lock", 2, &[]);
-    state.apply_action(UiAction::ShowStrip(RULES_TAB_ID.to_owned()));
-    state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
+    state.apply_action(Action::ShowView(RULES_TAB_ID.to_owned()));
+    state.apply_action(Action::ShowTab(SidePanelTab::Settings));
     let mut window = harness(DESK, state);
     window.run_steps(3);
     assert_eq!(window.query_all_by_label(BUGGY).count(), 0);
     window
         .state_mut()
         .state_mut()
-        .apply_action(UiAction::Edit(RunEdit::Parameter("release_any=on".to_owned())));
+        .apply_action(Action::Edit(RunEdit::Parameter("release_any=on".to_owned())));
     window.run_steps(5);
     assert_eq!(window.query_all_by_label(BUGGY).count(), 2, "on the card and below the switch");
 }
@@ -52,8 +52,8 @@ fn an_election_is_explained_by_the_timeout_and_each_vote() {
     let mut state = at_the_end(lab("raft", 2, &[]));
     let leads = |actor: &&sim::view::ActorView| actor.role.is_some_and(|role| role.label == "leader");
     let leader = state.displayed_view().actors.iter().find(leads).unwrap().id;
-    state.apply_action(UiAction::Select(Selection::Actor(leader)));
-    state.apply_action(UiAction::ShowTab(SidePanelTab::Inspector));
+    state.apply_action(Action::Select(Selection::Actor(leader)));
+    state.apply_action(Action::ShowTab(SidePanelTab::Inspector));
     let mut window = harness(DESK, state);
     window.run_steps(3);
     window.get_by_label(&format!("Why is {leader} the leader?"));

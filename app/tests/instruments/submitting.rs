@@ -1,7 +1,7 @@
 //! What a student submits, and the page on which they do it.
 
-use actions::command::Command;
-use actions::{AppPage, RunEdit, UiAction};
+use actions::command::MenuCommand;
+use actions::{Action, AppPage, RunEdit};
 use eframe::egui::{Key, Rect, Role, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
@@ -52,7 +52,7 @@ fn the_link_and_what_to_do_with_it_come_before_the_tests() {
         for collects in [false, true] {
             let mut state = opened(&text);
             state.collects = collects;
-            state.apply_action(UiAction::Open(Some(AppPage::SubmitAssignment)));
+            state.apply_action(Action::Open(Some(AppPage::SubmitAssignment)));
             let mut window = harness(size, state);
             window.run_steps(4);
 
@@ -104,18 +104,18 @@ fn a_student_solves_their_variant_and_can_send_it_under_their_id() {
 fn the_assignments_later_command_survives_whatever_the_student_does_before_it() {
     let mut state = opened(LATE_CRASH);
     let given = state.playback.run().commands.clone();
-    let command = |text| UiAction::Do(sim::command::parse_command(text).unwrap());
-    let seek = |millis| UiAction::Seek(RunPosition::end_of(Time::millis(millis)));
+    let command = |text| Action::Do(sim::command::parse_command(text).unwrap());
+    let seek = |millis| Action::Seek(RunPosition::end_of(Time::millis(millis)));
     let actions = [
         seek(2_000),
         command("crash n3"),
-        UiAction::Window(Command::Undo),
-        UiAction::Edit(RunEdit::Parameter("load=off".to_owned())),
+        Action::Menu(MenuCommand::Undo),
+        Action::Edit(RunEdit::Parameter("load=off".to_owned())),
         seek(9_500),
         seek(1_000),
         command("crash n3"),
-        UiAction::Edit(RunEdit::Commands(Vec::new())),
-        UiAction::Edit(RunEdit::Commands(given.clone())),
+        Action::Edit(RunEdit::Commands(Vec::new())),
+        Action::Edit(RunEdit::Commands(given.clone())),
         command("crash n2"),
     ];
     for (index, action) in actions.into_iter().enumerate() {

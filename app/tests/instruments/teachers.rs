@@ -1,7 +1,7 @@
 //! What teachers need: embedding, presenting, assignments, the gallery.
 
 use super::{DESK, PHONE, harness, lab, snapshot, until};
-use actions::{AppPage, UiAction, WindowLayoutMode};
+use actions::{Action, AppPage, WindowLayoutMode};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Modifiers, Theme};
 use egui_kittest::Harness;
@@ -19,7 +19,7 @@ fn linked(words: &str) -> State {
     let link = state.playback.shareable_link();
     let mut opened = State::restore(SavedState::default());
     opened.open_link_or_run_text(&format!("https://example.org/#{link}{words}")).expect("the link reads");
-    while opened.working.is_some() || opened.playback.seek_target().is_some() {
+    while opened.seek_progress.is_some() || opened.playback.seek_target().is_some() {
         opened.tick(0.0);
     }
     opened
@@ -84,7 +84,9 @@ fn a_clicker_leads_an_audience_from_stop_to_stop() {
         ] {
             window.key_press(key);
             until(&mut window, |state| {
-                !state.pace.is_playing() && state.current_lecture_caption() == said && state.working.is_none()
+                !state.pace.is_playing()
+                    && state.current_lecture_caption() == said
+                    && state.seek_progress.is_none()
             });
             window.run_steps(2);
             let told = window.get_by_label(said).rect();
@@ -105,7 +107,7 @@ fn a_clicker_leads_an_audience_from_stop_to_stop() {
 #[test]
 fn an_assignment_is_created_shared_solved_and_submitted() {
     let mut state = linked("");
-    state.apply_action(UiAction::Open(Some(AppPage::CreateAssignment)));
+    state.apply_action(Action::Open(Some(AppPage::CreateAssignment)));
     let mut window = harness(DESK, state);
     window.run();
     let fields: Vec<_> = window.get_all_by_role(Role::TextInput).collect();
@@ -120,14 +122,14 @@ fn an_assignment_is_created_shared_solved_and_submitted() {
     window.run();
     window.get_by_role_and_label(Role::Button, "Copy assignment link").click();
     window.run_steps(2);
-    window.state_mut().state_mut().apply_action(UiAction::Open(None));
+    window.state_mut().state_mut().apply_action(Action::Open(None));
     window.run_steps(2);
     window.get_by_label("Stop the second node");
     window.get_by_label("To do");
     window
         .state_mut()
         .state_mut()
-        .apply_action(UiAction::Do(sim::command::parse_command("crash n2").expect("a command")));
+        .apply_action(Action::Do(sim::command::parse_command("crash n2").expect("a command")));
     until(&mut window, |state| state.assignment.as_ref().is_some_and(|given| given.is_passed()));
     window.run_steps(2);
     window.get_by_label("Done");
@@ -171,7 +173,7 @@ fn a_student_opens_a_variant_answers_its_exercise_and_earns_full_marks() {
     window.get_by_label("Open my variant").click();
     window.run_steps(4);
     let mut apply = |action| window.state_mut().state_mut().apply_action(action);
-    apply(UiAction::Do(own.solution.as_ref().unwrap().run.commands[0].command.clone()));
+    apply(Action::Do(own.solution.as_ref().unwrap().run.commands[0].command.clone()));
     until(&mut window, |state| state.assignment.as_ref().unwrap().is_passed());
     window.get_by_label("To do");
     type_in(&mut window, "Your answer:", &own.scheme().exercises()[0].1.solution());
@@ -208,7 +210,7 @@ fn the_ready_assignments_can_be_solved_in_the_window() {
             if gap > 0 {
                 state.playback.jump_to(RunPosition::end_of(Time(state.playback.shown_moment().at.0 + gap)));
             }
-            state.apply_action(UiAction::Do(timed.command));
+            state.apply_action(Action::Do(timed.command));
         }
         state.playback.jump_to(RunPosition::end_of(solution.end));
         state.run_frames_until_idle();
@@ -228,19 +230,19 @@ fn a_failure_of_the_gallery_plays_to_where_it_breaks() {
         gallery::all_gallery_failures().find(|failure| failure.title.starts_with("Data residency")).unwrap();
     let FailureSymptom::Breaks(broken) = failure.outcome else { panic!("it should violate a guarantee") };
     let mut state = lab("pbft", 8, &[]);
-    state.apply_action(UiAction::Open(Some(AppPage::FailureGallery)));
-    state.apply_action(UiAction::Pace(16.0));
+    state.apply_action(Action::Open(Some(AppPage::FailureGallery)));
+    state.apply_action(Action::Pace(16.0));
     let mut window = harness(PHONE, state);
     window.run();
     window.get_by_label(&format!("Play {}", failure.title)).click_accesskit();
     until(&mut window, |state| state.playback.violation_time_and_event(broken).is_some());
-    assert!(window.state().state().page.is_none());
+    assert!(window.state().state().overlay.is_none());
     until(&mut window, |state| !state.pace.is_playing());
 }
 
 #[test]
 fn matches_the_snapshot() {
     let mut form = linked("");
-    form.apply_action(UiAction::Open(Some(AppPage::CreateAssignment)));
+    form.apply_action(Action::Open(Some(AppPage::CreateAssignment)));
     snapshot("assignment-form", PHONE, Theme::Dark, form);
 }

@@ -15,7 +15,7 @@ mod primary;
 use std::path::Path;
 use std::process::{Command, ExitCode};
 
-use actions::{AppPage, Selection, SidePanelTab, UiAction};
+use actions::{Action, AppPage, Selection, SidePanelTab};
 use eframe::egui::accesskit::Role;
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
@@ -223,7 +223,7 @@ fn window(_: &Path) {
     let mut saved = SavedState::default();
     saved.layout.reveal_all_panels();
     let mut state = State::new(run::Playback::new(run::Run::new(catalog::LABS[0])), saved);
-    state.apply_action(UiAction::OpenText("#lessons=electives".to_owned()));
+    state.apply_action(Action::OpenText("#lessons=electives".to_owned()));
     for title in ["Primary-backup register", "Reading from a backup"] {
         assert!(
             palette_search::search_entries(&state, title, &palette_search::all_entries(&state))
@@ -237,14 +237,14 @@ fn window(_: &Path) {
     });
     window.run_steps(3);
     window.get_by_role_and_label(Role::Button, "Reading from a backup");
-    window.state_mut().state_mut().apply_action(UiAction::Open(Some(AppPage::Labs)));
+    window.state_mut().state_mut().apply_action(Action::Open(Some(AppPage::Labs)));
     window.run_steps(3);
     window.get_by_role_and_label(Role::Button, "backup").click_accesskit();
     window.run_steps(3);
     let state = window.state_mut().state_mut();
     assert_eq!(state.playback.run().lab_id(), "backup");
-    state.apply_action(UiAction::Do(sim::command::parse_command("cut n1 | n2").unwrap()));
-    state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(2_000))));
+    state.apply_action(Action::Do(sim::command::parse_command("cut n1 | n2").unwrap()));
+    state.apply_action(Action::Seek(RunPosition::end_of(Time::millis(2_000))));
     state.run_frames_until_idle();
     assert!(state.playback.has_violation());
     let tabs = [
@@ -256,11 +256,11 @@ fn window(_: &Path) {
         SidePanelTab::ClientRequests,
         SidePanelTab::ViolationSearch,
     ];
-    let strips = state.view_tab_ids().into_iter().map(|strip| UiAction::ShowStrip(strip.to_owned()));
-    let actors = [ActorId::node(1), ActorId::client(1)].map(|id| UiAction::Select(Selection::Actor(id)));
+    let strips = state.view_tab_ids().into_iter().map(|strip| Action::ShowView(strip.to_owned()));
+    let actors = [ActorId::node(1), ActorId::client(1)].map(|id| Action::Select(Selection::Actor(id)));
     let pages = [AppPage::UserViolationList, AppPage::Glossary, AppPage::Figures, AppPage::ConsistencyModels]
-        .map(|page| UiAction::Open(Some(page)));
-    for action in actors.into_iter().chain(tabs.map(UiAction::ShowTab)).chain(strips).chain(pages) {
+        .map(|page| Action::Open(Some(page)));
+    for action in actors.into_iter().chain(tabs.map(Action::ShowTab)).chain(strips).chain(pages) {
         window.state_mut().state_mut().apply_action(action);
         window.run_steps(2);
     }
@@ -271,7 +271,7 @@ fn window(_: &Path) {
     run.parameters.assign(LABS[1].potholes()[0].set).unwrap();
     let state = window.state_mut().state_mut();
     *state = State::new(run::Playback::new(run), state.saved.clone());
-    state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
+    state.apply_action(Action::ShowTab(SidePanelTab::Settings));
     window.run_steps(3);
     window.get_by_role_and_label(Role::Link, "Break it for me");
     assert!(window.query_by_label_contains("Show the code").is_none());
@@ -279,7 +279,7 @@ fn window(_: &Path) {
     // A pothole that is declared with `#[more(…)]` has a switch too.
     let state = window.state_mut().state_mut();
     *state = State::new(run::Playback::new(run::Run::new(&extended::LAB)), state.saved.clone());
-    state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
+    state.apply_action(Action::ShowTab(SidePanelTab::Settings));
     window.run_steps(3);
     window.get_by_role_and_label(Role::CheckBox, "Read from the backup").click_accesskit();
     window.run_steps(3);

@@ -37,8 +37,8 @@ fn scenes() -> Vec<(String, State)> {
     let mut scenes = Vec::new();
     for about in sample_labs(catalog::labs(), &["raft", "dynamo", "yours", "chord"]) {
         let (id, mut state) = (about.about().id, lab());
-        state.apply_action(UiAction::OpenLab(id));
-        state.apply_action(UiAction::Window(Command::Pause));
+        state.apply_action(Action::OpenLab(id));
+        state.apply_action(Action::Menu(MenuCommand::Pause));
         state.playback.jump_to(RunPosition::end_of(Time::millis(3_000)));
         scenes.push((id.to_owned(), state));
     }
@@ -49,7 +49,7 @@ fn scenes() -> Vec<(String, State)> {
         state.open_startup_link(&format!("#{link}"), false);
         state.run_frames_until_idle();
         if state.program_text().is_some() {
-            state.apply_action(UiAction::ShowTab(SidePanelTab::CodeEditor));
+            state.apply_action(Action::ShowTab(SidePanelTab::CodeEditor));
         }
         scenes.push((format!("{} after a failure", about.about().id), state));
     }
@@ -66,8 +66,8 @@ fn problem_scenes() -> Vec<(String, State)> {
     let scene = |problem: lessons::Assignment| {
         let (title, mut state) = (problem.title.clone(), lab());
         state.open_assignment(problem);
-        state.apply_action(UiAction::Open(None));
-        state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(1_000))));
+        state.apply_action(Action::Open(None));
+        state.apply_action(Action::Seek(RunPosition::end_of(Time::millis(1_000))));
         state.run_frames_until_idle();
         (title, state)
     };
@@ -219,7 +219,7 @@ fn the_debugger_shows_the_cluster_thirty_lines_and_the_values_together() {
             .window
             .state_mut()
             .state_mut()
-            .apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(520))));
+            .apply_action(Action::Seek(RunPosition::end_of(Time::millis(520))));
         audit.press(Role::Button, "Debug");
         pass(&mut audit.window, 4);
         let (cluster, axis, editor) =
@@ -281,11 +281,11 @@ fn views_panels_and_node_faults_are_within_two_actions() {
         let pictures = state.playback.overview_diagrams().unwrap().clone();
         let views = pictures.panels.iter().map(|it| it.title.as_str()).chain(["Charts", "Rules"]).collect();
         let panels = [
-            Command::ShowLabSettings,
-            Command::ShowCommandList,
-            Command::SendRequest,
-            Command::SearchForViolation,
-            Command::CompareSideBySide,
+            MenuCommand::ShowLabSettings,
+            MenuCommand::ShowCommandList,
+            MenuCommand::SendRequest,
+            MenuCommand::SearchForViolation,
+            MenuCommand::CompareSideBySide,
         ];
         let mut window = harness(LAPTOP, state);
         for (first, seconds) in [

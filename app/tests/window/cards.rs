@@ -68,14 +68,14 @@ fn less_common_faults_are_under_more() {
 #[test]
 fn a_link_is_cut_and_a_message_dropped_from_their_cards() {
     let mut state = lab();
-    while state.playback.view().flights.is_empty() {
+    while state.playback.view().in_flight.is_empty() {
         state.playback.try_step_one_event();
     }
-    let message = Selection::Message(state.playback.view().flights[0].id);
+    let message = Selection::Message(state.playback.view().in_flight[0].id);
     let link = Selection::Link(ActorId::node(1), ActorId::node(2));
     let mut window = harness(DESK, state);
     for (selection, button, command) in [(message, "Drop", "drop"), (link, "Block only n1 to n2", "cut")] {
-        window.state_mut().state_mut().apply_action(UiAction::Select(selection));
+        window.state_mut().state_mut().apply_action(Action::Select(selection));
         window.run();
         window.get_by_label("Close the card");
         window.get_all_by_label_contains(button).last().unwrap().click();
@@ -91,7 +91,7 @@ fn every_lab_offers_a_valid_request_on_a_client_s_card() {
         let mut state = super::lab();
         state.playback = Playback::new(Run::new(*lab));
         state.playback.jump_to(RunPosition::end_of(Time::millis(500)));
-        state.apply_action(UiAction::Select(Selection::Actor(ActorId::client(1))));
+        state.apply_action(Action::Select(Selection::Actor(ActorId::client(1))));
         let mut window = harness(DESK, state);
         pass(&mut window, 3);
         // The request itself may be called “Send” too.
@@ -154,7 +154,7 @@ fn the_menu_of_views_offers_the_pictures_that_are_drawn_on_request() {
 #[test]
 fn a_phone_sends_a_request_to_the_selected_node_without_scrolling() {
     let mut state = lab();
-    state.apply_action(UiAction::Select(Selection::Actor(ActorId::node(3))));
+    state.apply_action(Action::Select(Selection::Actor(ActorId::node(3))));
     let mut window = harness(PHONE, state);
     window.run();
     click(&mut window, "Send");
@@ -172,8 +172,8 @@ fn a_playing_run_waits_for_a_request_to_the_leader_that_was_just_isolated() {
         state.pace.factor = 0.001;
         let leads = |actor: &sim::view::ActorView| actor.role.is_some_and(|role| role.label == "leader");
         let leader = state.playback.view().actors.iter().find(|it| leads(it)).unwrap().id;
-        state.apply_action(UiAction::Select(Selection::Actor(leader)));
-        state.apply_action(UiAction::Window(Command::PlayOrPause));
+        state.apply_action(Action::Select(Selection::Actor(leader)));
+        state.apply_action(Action::Menu(MenuCommand::PlayOrPause));
         let mut window = harness(size, state);
         pass(&mut window, 3);
         // This fails unless the window comes to rest.
@@ -210,12 +210,12 @@ fn idle_nodes_are_folded_until_one_of_them_is_selected() {
 fn no_card_floats_over_a_gallery_run() {
     let has_scene = |failure: &state::pages::gallery::GalleryEntry| {
         let mut window = harness(DESK, lab());
-        window.state_mut().state_mut().apply_action(UiAction::Select(Selection::Actor(ActorId::node(2))));
+        window.state_mut().state_mut().apply_action(Action::Select(Selection::Actor(ActorId::node(2))));
         pass(&mut window, 3);
         window.get_by_label("Close the card");
 
         let state = window.state_mut().state_mut();
-        state.apply_action(UiAction::PlayFailure(failure.title));
+        state.apply_action(Action::PlayFailure(failure.title));
         state.run_frames_until_idle();
         pass(&mut window, 3);
         assert!(window.query_by_label("Close the card").is_none(), "{}", failure.title);
@@ -233,7 +233,7 @@ fn a_spare_node_offers_to_join_in_every_lab_that_has_spares() {
         let mut state = lab_with(*lab, &["spares=1"]);
         let actors = &state.playback.view().actors;
         let spare = actors.iter().find(|actor| actor.status == ActorStatus::NotStarted).unwrap().id;
-        state.apply_action(UiAction::Select(Selection::Actor(spare)));
+        state.apply_action(Action::Select(Selection::Actor(spare)));
 
         let join =
             lab.verbs().iter().find(|verb| !verb.client && ["add", "join"].contains(&verb.name)).unwrap();
@@ -268,9 +268,9 @@ fn a_card_shows_a_timer_button_only_if_it_would_have_an_effect() {
             let fire = format!("fire {} {}", node.id, lab.timers()[0]);
             copy.issue_command(sim::command::parse_command(&fire).unwrap()).unwrap();
             copy.jump_to(RunPosition::end_of(Time::millis(1_100)));
-            let has_effect = !copy.trace().story.marks.iter().any(|mark| mark.nothing_to_do);
+            let has_effect = !copy.trace().timeline.marks.iter().any(|mark| mark.nothing_to_do);
 
-            state.apply_action(UiAction::Select(Selection::Actor(node.id)));
+            state.apply_action(Action::Select(Selection::Actor(node.id)));
             let mut window = harness(DESK, state);
             pass(&mut window, 4);
             assert_eq!(window.query_by_label_contains("Fire the ").is_some(), has_effect, "{id}: {fire}");
@@ -284,7 +284,7 @@ fn a_card_shows_a_timer_button_only_if_it_would_have_an_effect() {
 fn the_main_settings_and_the_first_pothole_are_in_view_in_every_lab() {
     for lab in testkit::every_nth_unless_deep(catalog::LABS, 4) {
         let mut state = lab_with(*lab, &[]);
-        state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
+        state.apply_action(Action::ShowTab(SidePanelTab::Settings));
         let mut window = harness(LAPTOP, state);
         pass(&mut window, 4);
 

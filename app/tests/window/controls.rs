@@ -220,8 +220,8 @@ fn a_form_offers_the_steps_own_request_and_then_closes() {
         let mut window = window_at(size, Lesson::parse("t.md", PLAIN_STEP).unwrap().into(), "buy");
         window.get_by_label("Goal: the book to be bought");
         let open = match size == LAPTOP {
-            true => UiAction::Select(Selection::Actor(ActorId::node(1))),
-            false => UiAction::ShowTab(SidePanelTab::ClientRequests),
+            true => Action::Select(Selection::Actor(ActorId::node(1))),
+            false => Action::ShowTab(SidePanelTab::ClientRequests),
         };
         window.state_mut().state_mut().apply_action(open);
         pass(&mut window, 4);
@@ -236,10 +236,10 @@ fn a_form_offers_the_steps_own_request_and_then_closes() {
 #[test]
 fn a_message_that_has_just_left_can_be_clicked() {
     let mut state = lab();
-    state.apply_action(UiAction::Do(sim::command::parse_command("fire n3 election").unwrap()));
+    state.apply_action(Action::Do(sim::command::parse_command("fire n3 election").unwrap()));
     let is_new = |state: &State| {
         let view = state.playback.view();
-        view.flights
+        view.in_flight
             .iter()
             .find(|flight| flight.from == ActorId::node(3) && flight.sent == view.moment.at)
             .cloned()

@@ -165,10 +165,10 @@ fn running_a_new_program_makes_no_move() {
     let mut window = workbench(LAPTOP, &PROGRAM);
     click(&mut window, "Be the network");
     let state = window.state_mut().state_mut();
-    state.apply_action(UiAction::Do(sim::command::parse_command("write c1 1 7").unwrap()));
+    state.apply_action(Action::Do(sim::command::parse_command("write c1 1 7").unwrap()));
     let commands = state.playback.run().commands.clone();
 
-    state.apply_action(UiAction::Edit(actions::RunEdit::Code(format!("{}\nLIMIT = 1\n", *PROGRAM))));
+    state.apply_action(Action::Edit(actions::RunEdit::Code(format!("{}\nLIMIT = 1\n", *PROGRAM))));
     pass(&mut window, 20);
     assert_eq!(playback(&window).run().commands, commands);
 }

@@ -1,7 +1,7 @@
 //! The first lesson as a complete beginner experiences it: on a desktop, on a phone and by keyboard, and how long the waits are.
 
 use actions::verdict::Verdict;
-use actions::{LessonAction, UiAction};
+use actions::{Action, LessonAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::os::OperatingSystem;
 use eframe::egui::{Key, Modifiers, Rect, Vec2, vec2};
@@ -30,7 +30,7 @@ fn window(size: Vec2, state: State) -> Harness<'static, App> {
 /// A lesson at the point in a step where the learner has to answer or act.
 fn at_step(name: &str, step: usize) -> State {
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.apply_action(UiAction::Lesson(LessonAction::Begin(name.to_owned())));
+    state.apply_action(Action::Lesson(LessonAction::Begin(name.to_owned())));
     let (course, playback) =
         ActiveLesson::open_built_in_at_step(name, step, false).expect("the lesson replays");
     (state.lesson, state.playback) = (Some(course), playback);
@@ -85,7 +85,7 @@ fn skipping_a_step_shows_its_outcome() {
 #[test]
 fn the_button_recovers_from_an_early_partition() {
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.apply_action(UiAction::Do(sim::command::parse_command("cut n1 | n2 n3").unwrap()));
+    state.apply_action(Action::Do(sim::command::parse_command("cut n1 | n2 n3").unwrap()));
     let mut window = window(DESK, state);
     window.run_steps(90);
     assert_eq!(course(&window).phase(), StepPhase::AwaitingLearnerAction, "milk cannot arrive any more");

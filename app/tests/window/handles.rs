@@ -296,7 +296,7 @@ fn lesson_check_names_the_line_of_an_unknown_handle_or_panel() {
         let text = format!(
             "---\ntitle: T\nlab: dynamo load=off\n---\n## S {{#s}}\nText.\nscene: {scene}\nfirst: wait 1s\ndo: drag r=3\nuntil: {until}\nwaiting: R\n"
         );
-        let problems = lessons::check::check_lesson(Lesson::parse("t", &text).unwrap()).wrong;
+        let problems = lessons::check::check_lesson(Lesson::parse("t", &text).unwrap()).problems;
         Vec::from_iter(problems.into_iter().map(|problem| (problem.line, problem.reason)))
     };
     let has = |problems: Vec<(usize, String)>, line: usize, text: &str| {

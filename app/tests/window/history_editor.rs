@@ -1,6 +1,6 @@
 //! The history editor, on its page and in a lesson, by mouse, touch and keyboard.
 
-use actions::{AppPage, LessonAction, UiAction};
+use actions::{Action, AppPage, LessonAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{
     Event, Key, Modifiers, OutputCommand, PointerButton, Pos2, TouchDeviceId, TouchId, TouchPhase, Vec2, vec2,
@@ -31,7 +31,7 @@ fn page(size: Vec2) -> Window {
 
 fn lesson(size: Vec2, step: &str) -> Window {
     let mut state = lab();
-    state.apply_action(UiAction::Lesson(LessonAction::Begin(format!("consistency-hierarchy~{step}"))));
+    state.apply_action(Action::Lesson(LessonAction::Begin(format!("consistency-hierarchy~{step}"))));
     window(size, state)
 }
 
@@ -213,12 +213,12 @@ fn the_home_page_the_search_and_the_map_of_models_lead_to_the_editor() {
         (AppPage::Home, "History editor"),
         (AppPage::ConsistencyModels, "Try the models on a small history of your own"),
     ] {
-        window.state_mut().state_mut().apply_action(UiAction::Open(Some(page)));
+        window.state_mut().state_mut().apply_action(Action::Open(Some(page)));
         pass(&mut window, 4);
         window.get_by_label(link).click_accesskit();
         pass(&mut window, 3);
         press(&mut window, "Close the history editor");
-        assert!(window.state().state().home.is_none());
+        assert!(window.state().state().page.is_none());
     }
 
     window.key_press_modifiers(Modifiers::COMMAND, Key::P);

@@ -38,9 +38,9 @@ fn why_highlights_the_causes() {
     window.run();
     let (leader, event) = election(window.state().state());
     assert!(window.state().state().causal_filter().is_none(), "nothing is asked about");
-    window.state_mut().state_mut().apply_action(UiAction::Select(Selection::Actor(leader)));
-    window.state_mut().state_mut().apply_action(UiAction::ShowEvent(event));
-    window.state_mut().state_mut().apply_action(UiAction::OpenWhy(event));
+    window.state_mut().state_mut().apply_action(Action::Select(Selection::Actor(leader)));
+    window.state_mut().state_mut().apply_action(Action::ShowEvent(event));
+    window.state_mut().state_mut().apply_action(Action::OpenWhy(event));
     window.run();
     window.get_by_label("Why did this happen?");
     let state = window.state().state();
@@ -67,8 +67,8 @@ fn why_highlights_the_causes() {
 
     let mut state = broken(2_500, &["1200ms crash @leader"]);
     let (leader, event) = election(&state);
-    state.apply_action(UiAction::Select(Selection::Actor(leader)));
-    state.apply_action(UiAction::OpenWhy(event));
+    state.apply_action(Action::Select(Selection::Actor(leader)));
+    state.apply_action(Action::OpenWhy(event));
     snapshot("why", PHONE, Theme::Light, state);
 }
 
@@ -76,11 +76,11 @@ fn why_highlights_the_causes() {
 fn changing_the_run_clears_the_highlighted_causes() {
     let mut state = broken(2_500, &[]);
     let (_, event) = election(&state);
-    state.apply_action(UiAction::OpenWhy(event));
+    state.apply_action(Action::OpenWhy(event));
     let before = state.highlighted_causal_cone().expect("lit").causal_future().len();
     let moment = state.playback.position_after_event(event).expect("it happened");
     state.playback.jump_to(moment);
-    state.apply_action(UiAction::Do(sim::command::parse_command("crash n1").expect("a command")));
+    state.apply_action(Action::Do(sim::command::parse_command("crash n1").expect("a command")));
     assert!(
         state.highlighted_causal_cone().is_none_or(|cone| cone.causal_future().len() < before),
         "that future is gone"
@@ -92,7 +92,7 @@ fn a_node_knows_only_what_it_has_received() {
     let mut window = harness(DESK, broken(2_400, &["1s cut n5 | n1 n2 n3 n4 c1 c2", "1500ms crash n1"]));
     window.run();
     let cut = ActorId::node(5);
-    window.state_mut().state_mut().apply_action(UiAction::Select(Selection::Actor(cut)));
+    window.state_mut().state_mut().apply_action(Action::Select(Selection::Actor(cut)));
     window.run();
     window.get_by_label("Details").click();
     window.run();
@@ -106,7 +106,7 @@ fn a_node_knows_only_what_it_has_received() {
     assert!(guess.fields.is_empty(), "what n1 holds n5 cannot see");
     assert!(!state.displayed_view().actor(cut).expect("itself").fields.is_empty());
     assert!(state.displayed_view().broken.iter().all(|broken| broken.pothole), "a cut nobody sees");
-    assert!(state.displayed_view().strips[0].rows().iter().all(|row| row.actor == cut));
+    assert!(state.displayed_view().state_panels[0].rows().iter().all(|row| row.actor == cut));
     // The node's latest knowledge of the others predates the partition.
     let cone_of_others = state
         .causal_filter()
@@ -140,14 +140,14 @@ fn a_run_is_exported_from_the_dialog() {
             causes: false,
             name: folder.join(format!("run{}", format.file_extension())).to_string_lossy().into_owned(),
         };
-        state.apply_action(UiAction::Export(part));
+        state.apply_action(Action::Export(part));
         window.run();
         let file =
             std::fs::read(folder.join(format!("run{}", format.file_extension()))).expect("it was written");
         assert!(file.len() > 500, "{format:?}");
     }
     // An invalid time range is reported, and no file is written.
-    window.state_mut().state_mut().apply_action(UiAction::Export(ExportRequest {
+    window.state_mut().state_mut().apply_action(Action::Export(ExportRequest {
         format: ExportFormat::Svg,
         window: "2s..1s".to_owned(),
         causes: false,
@@ -183,10 +183,10 @@ fn the_point_of_no_return_is_computed_in_the_background() {
     let (_, broken, _) = run::explain::failure_forecast::first_violation(&state.playback).expect("it breaks");
     let mut window = harness(vec2(1280.0, 1200.0), state);
     window.run();
-    window.state_mut().state_mut().apply_action(UiAction::ShowTab(SidePanelTab::Verdict));
+    window.state_mut().state_mut().apply_action(Action::ShowTab(SidePanelTab::Verdict));
     window.run();
     window.get_by_label("Find the point of no return");
-    window.state_mut().state_mut().apply_action(UiAction::Futures(WhatIfAnalysisAction::Begin(15)));
+    window.state_mut().state_mut().apply_action(Action::WhatIf(WhatIfAnalysisAction::Begin(15)));
     for _ in 0..6_000 {
         pass(&mut window, 1);
         if window.state().state().failure_forecast().is_some_and(|futures| !futures.is_running()) {
@@ -205,16 +205,16 @@ fn the_point_of_no_return_is_computed_in_the_background() {
     let escaped = fate.estimates().iter().rposition(|point| point.escapes.is_some()).expect("some escape");
     let at = fate.plan().fork_points()[escaped].at;
     let ask = WhatIfAnalysisAction::Open { step: escaped, breaks: false };
-    window.state_mut().state_mut().apply_action(UiAction::Futures(ask));
+    window.state_mut().state_mut().apply_action(Action::WhatIf(ask));
     window.run();
     let state = window.state().state();
     assert_eq!(state.playback.shown_moment(), at);
     assert!(state.playback.branches().iter().any(|branch| branch.name.contains("no violation")));
     assert!(!state.forecast_matches_current_run());
-    window.state_mut().state_mut().apply_action(UiAction::Futures(WhatIfAnalysisAction::ReturnToOriginalRun));
+    window.state_mut().state_mut().apply_action(Action::WhatIf(WhatIfAnalysisAction::ReturnToOriginalRun));
     window.run();
     assert!(window.state().state().forecast_matches_current_run());
-    window.state_mut().state_mut().apply_action(UiAction::ShowTab(SidePanelTab::Verdict));
+    window.state_mut().state_mut().apply_action(Action::ShowTab(SidePanelTab::Verdict));
     window.run();
 }
 
@@ -222,7 +222,7 @@ fn the_point_of_no_return_is_computed_in_the_background() {
 fn branches_are_named_compared_and_thrown_away() {
     let mut state = broken(3_000, &[]);
     state.playback.jump_to(RunPosition::end_of(Time::millis(1_500)));
-    state.apply_action(UiAction::Do(sim::command::parse_command("crash @leader").expect("a command")));
+    state.apply_action(Action::Do(sim::command::parse_command("crash @leader").expect("a command")));
     state.playback.jump_to(RunPosition::end_of(Time::millis(3_000)));
     let mut window = harness(DESK, state);
     window.run();
@@ -303,7 +303,7 @@ fn the_exported_svg_renders() {
 #[test]
 fn run_until_keeps_the_focus_after_an_error() {
     let mut state = broken(1_000, &[]);
-    state.apply_action(UiAction::Select(Selection::Actor(ActorId::node(2))));
+    state.apply_action(Action::Select(Selection::Actor(ActorId::node(2))));
     let mut window = harness(DESK, state);
     window.run();
     window.key_press(Key::U);

@@ -125,12 +125,12 @@ fn a_story_scrolls_on_a_phone() {
 #[test]
 fn the_editor_keeps_its_height_beside_the_result_of_a_test() {
     let mut state = lab();
-    state.apply_action(UiAction::OpenLab("yours"));
+    state.apply_action(Action::OpenLab("yours"));
     let mut window = harness(DESK, state);
     pass(&mut window, 2);
     let editor = window.get_by_role(Role::MultilineTextInput).rect();
     for result in [SidePanelTab::ViolationSearch, SidePanelTab::Verdict] {
-        window.state_mut().state_mut().apply_action(UiAction::ShowTab(result));
+        window.state_mut().state_mut().apply_action(Action::ShowTab(result));
         pass(&mut window, 2);
         assert_eq!(window.get_by_role(Role::MultilineTextInput).rect(), editor);
         window.get_by_label("Close").click();

@@ -1,7 +1,7 @@
 //! A lesson's text: its marks, and what a screen reader is told about it.
 
-use actions::command::Command;
-use actions::{LessonAction, Selection, UiAction};
+use actions::command::MenuCommand;
+use actions::{Action, LessonAction, Selection};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Color32, Key, Shape, vec2};
 use egui_kittest::Harness;
@@ -36,7 +36,7 @@ then: So [the bike won](@ fact(chosen, n1)).
 fn window(is_done: bool) -> Harness<'static, App> {
     let lesson = Lesson::parse("t.md", LESSON).unwrap();
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.apply_action(UiAction::Lesson(LessonAction::Begin(WELCOME_LESSON_ID.to_owned())));
+    state.apply_action(Action::Lesson(LessonAction::Begin(WELCOME_LESSON_ID.to_owned())));
     let (open, playback) = ActiveLesson::open_at_step(lesson.into(), 0, is_done).unwrap();
     (state.lesson, state.playback) = (Some(open), playback);
     state.reveal_panels_for_lesson_step();
@@ -117,8 +117,8 @@ fn every_step_of_a_scene_and_the_selection_and_a_new_lab_are_announced() {
         window.get_all_by_role(Role::Status).next_back().unwrap().accesskit_node().label().unwrap()
     };
     let mut heard = Vec::new();
-    for command in [[Command::StepBack; 4], [Command::StepForward; 4]].concat() {
-        let line = announcement(&mut window, UiAction::Window(command));
+    for command in [[MenuCommand::StepBack; 4], [MenuCommand::StepForward; 4]].concat() {
+        let line = announcement(&mut window, Action::Menu(command));
         let now = window.state().state().playback.shown_moment().at;
         assert!(
             line.starts_with(&format!("{now}: ")) && heard.last() != Some(&line),
@@ -128,8 +128,8 @@ fn every_step_of_a_scene_and_the_selection_and_a_new_lab_are_announced() {
     }
 
     let n2 = Selection::Actor(sim::ActorId::node(2));
-    assert_eq!(announcement(&mut window, UiAction::Select(n2)), "Selected n2");
-    assert!(announcement(&mut window, UiAction::OpenLab("raft")).starts_with("Opened the lab “Raft"));
+    assert_eq!(announcement(&mut window, Action::Select(n2)), "Selected n2");
+    assert!(announcement(&mut window, Action::OpenLab("raft")).starts_with("Opened the lab “Raft"));
 }
 
 #[test]
@@ -162,14 +162,14 @@ fn a_phrase_and_its_item_light_up_together_and_lead_to_their_moment() {
 
     window.get_by_role_and_label(Role::Link, "A: the bike won").hover();
     window.run_steps(3);
-    assert_eq!(badge_fills(&window, "A"), [palette.act; 2]);
+    assert_eq!(badge_fills(&window, "A"), [palette.accent; 2]);
     window.hover_at(eframe::egui::pos2(1.0, 1.0));
     window.run_steps(3);
     assert_eq!(badge_fills(&window, "A"), [palette.text; 2]);
 
     window.get_by_role_and_label(Role::Link, "A: the bike won").focus();
     window.run_steps(3);
-    assert_eq!(badge_fills(&window, "A"), [palette.act; 2]);
+    assert_eq!(badge_fills(&window, "A"), [palette.accent; 2]);
     let moment = window.state().state().scene().unwrap().marks[0].moment.unwrap();
     assert_ne!(window.state().state().playback.shown_moment(), moment);
     window.key_press(Key::Enter);
@@ -181,7 +181,7 @@ fn a_phrase_and_its_item_light_up_together_and_lead_to_their_moment() {
 fn a_short_window_shows_every_choice() {
     let (open, playback) = ActiveLesson::open_built_in_at_step("lost-answer", 0, false).unwrap();
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.apply_action(UiAction::Lesson(LessonAction::Begin(WELCOME_LESSON_ID.to_owned())));
+    state.apply_action(Action::Lesson(LessonAction::Begin(WELCOME_LESSON_ID.to_owned())));
     (state.lesson, state.playback) = (Some(open), playback);
     state.reveal_panels_for_lesson_step();
     let mut window = Harness::builder().with_size(vec2(1100.0, 560.0)).build_eframe(|creation| {

@@ -17,7 +17,7 @@ pub(super) fn settle(window: &mut Window) {
     pass(window, 4);
 }
 
-pub(super) fn act(window: &mut Window, action: UiAction) {
+pub(super) fn act(window: &mut Window, action: Action) {
     window.state_mut().state_mut().apply_action(action);
     settle(window);
 }
@@ -51,18 +51,18 @@ fn own_failure(size: Vec2) -> Window {
     state.playback = Playback::open(Run::parse(PAID_TWICE, catalog::LABS).unwrap());
     let mut window = harness(size, state);
     settle(&mut window);
-    act(&mut window, UiAction::ShowTab(SidePanelTab::Verdict));
+    act(&mut window, Action::ShowTab(SidePanelTab::Verdict));
     window
 }
 
 /// What a visitor has saved who left the same lab with a panel, the lanes and a chart open.
 fn saved_by_regular(lab: &'static str) -> SavedState {
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.apply_action(UiAction::OpenLab(lab));
-    state.apply_action(UiAction::ShowStrip(actions::CHARTS_TAB_ID.to_owned()));
-    state.apply_action(UiAction::TogglePlot("latency".to_owned()));
-    state.apply_action(UiAction::ShowTab(SidePanelTab::Settings));
-    state.apply_action(UiAction::ShowTab(SidePanelTab::Timeline));
+    state.apply_action(Action::OpenLab(lab));
+    state.apply_action(Action::ShowView(actions::CHARTS_TAB_ID.to_owned()));
+    state.apply_action(Action::TogglePlot("latency".to_owned()));
+    state.apply_action(Action::ShowTab(SidePanelTab::Settings));
+    state.apply_action(Action::ShowTab(SidePanelTab::Timeline));
     state.to_saved_state()
 }
 
@@ -117,8 +117,8 @@ fn assert_everyone_sees_the_same(size: Vec2, sender: &Window) {
         }
 
         // Between the visits, they look at something else in the same run.
-        act(&mut first, UiAction::Select(Selection::Actor(ActorId::node(1))));
-        act(&mut first, UiAction::ShowTab(SidePanelTab::Commands));
+        act(&mut first, Action::Select(Selection::Actor(ActorId::node(1))));
+        act(&mut first, Action::ShowTab(SidePanelTab::Commands));
         assert_eq!(sight(&visit(size, &leave(&mut first).1, &sent.link)), sent, "second visit");
     }
 }
@@ -139,7 +139,7 @@ fn a_link_from_a_story_s_step_has_the_story_and_no_card() {
 fn a_link_from_a_failed_run_s_workbench_stays_on_the_workbench() {
     let mut window = story(LAPTOP);
     press(&mut window, "Workbench");
-    act(&mut window, UiAction::Select(Selection::Actor(ActorId::node(1))));
+    act(&mut window, Action::Select(Selection::Actor(ActorId::node(1))));
     assert!(!sight(&window).is_scene && sight(&window).has_card);
     assert_everyone_sees_the_same(LAPTOP, &window);
 }
@@ -158,14 +158,14 @@ fn a_link_from_the_verdict_has_its_story_at_any_step() {
 #[test]
 fn a_link_from_a_phone_has_its_tab() {
     let mut window = own_failure(PHONE);
-    act(&mut window, UiAction::ShowTab(SidePanelTab::Timeline));
+    act(&mut window, Action::ShowTab(SidePanelTab::Timeline));
     assert_everyone_sees_the_same(PHONE, &window);
 }
 
 #[test]
 fn a_link_from_a_lab_has_its_figure_and_its_things_to_try() {
     let mut window = visit(LAPTOP, &SavedState::default(), "lab=spanner");
-    act(&mut window, UiAction::Seek(RunPosition::end_of(Time::millis(400))));
+    act(&mut window, Action::Seek(RunPosition::end_of(Time::millis(400))));
     assert!(sight(&window).link.contains("&explore=paused"));
     assert_everyone_sees_the_same(LAPTOP, &window);
 }
@@ -173,7 +173,7 @@ fn a_link_from_a_lab_has_its_figure_and_its_things_to_try() {
 #[test]
 fn a_link_has_the_default_charts_if_its_sender_had_them() {
     let mut window = harness(LAPTOP, lab());
-    act(&mut window, UiAction::ShowStrip(actions::CHARTS_TAB_ID.to_owned()));
+    act(&mut window, Action::ShowView(actions::CHARTS_TAB_ID.to_owned()));
     let sender = window.state().state();
     let receiver = visit(LAPTOP, &saved_by_regular("raft"), &sender.share_link());
     assert_eq!(receiver.state().state().selected_chart_ids(), sender.selected_chart_ids());
@@ -197,7 +197,7 @@ fn a_link_from_the_debugger_has_its_tabs() {
     window.key_press_modifiers(Modifiers::SHIFT, Key::D);
     settle(&mut window);
     window.get_by_role_and_label(Role::Tab, "Disk").click_accesskit();
-    act(&mut window, UiAction::Select(Selection::Actor(ActorId::node(2))));
+    act(&mut window, Action::Select(Selection::Actor(ActorId::node(2))));
     assert!(sight(&window).link.contains("&values=disk"));
     assert_everyone_sees_the_same(LAPTOP, &window);
 }
@@ -220,12 +220,12 @@ fn a_link_from_a_lesson_has_its_step_and_earns_no_progress() {
     settle(&mut window);
     assert_everyone_sees_the_same(LAPTOP, &window);
 
-    act(&mut window, UiAction::Lesson(LessonAction::NextStep));
+    act(&mut window, Action::Lesson(LessonAction::NextStep));
     assert!(is_done(&window));
     assert_everyone_sees_the_same(LAPTOP, &window);
 
     press(&mut window, "Workbench");
-    act(&mut window, UiAction::Select(Selection::Actor(ActorId::node(1))));
+    act(&mut window, Action::Select(Selection::Actor(ActorId::node(1))));
     assert_everyone_sees_the_same(LAPTOP, &window);
 
     let receiver = visit(LAPTOP, &SavedState::default(), &sight(&window).link);
@@ -245,7 +245,7 @@ fn a_link_from_a_teacher_s_own_lesson_has_that_lesson() {
 #[test]
 fn a_link_from_a_failure_that_the_search_found_has_the_verdict_instead() {
     let mut window = own_failure(LAPTOP);
-    act(&mut window, UiAction::ShowTab(SidePanelTab::ViolationSearch));
+    act(&mut window, Action::ShowTab(SidePanelTab::ViolationSearch));
     let receiver = visit(LAPTOP, &SavedState::default(), &sight(&window).link);
     receiver.get_by_label_contains(STEP_C);
     assert_eq!(sight(&receiver).link, sight(&window).link);
@@ -286,7 +286,7 @@ fn a_lab_has_its_address_until_it_is_touched() {
             assert_eq!(shown, address);
             assert!(start(&left, &address).pace.is_playing(), "a reload starts it again");
 
-            act(&mut window, UiAction::Select(Selection::Actor(ActorId::node(1))));
+            act(&mut window, Action::Select(Selection::Actor(ActorId::node(1))));
             assert!(Run::from_link(&leave(&mut window).0, catalog::labs()).is_ok());
         }
     }
@@ -297,7 +297,7 @@ fn a_reload_keeps_a_command_that_the_lab_s_address_does_not_have_yet() {
     let mut state = start(&SavedState::default(), "lab=raft");
     state.tick(0.1);
     assert_eq!(state.remember_url_fragment().unwrap(), "lab=raft");
-    state.apply_action(UiAction::Do(sim::command::parse_command("crash n2").unwrap()));
+    state.apply_action(Action::Do(sim::command::parse_command("crash n2").unwrap()));
     assert_eq!(start(&state.to_saved_state(), "lab=raft").playback.run().commands.len(), 1);
 }
 
@@ -331,13 +331,13 @@ fn a_wrong_address_says_what_is_wrong_and_changes_nothing() {
 fn a_run_still_opens_after_the_cluster_shrinks_below_a_crashed_node() {
     let mut state = lab();
     for command in ["crash n1", "crash n5"] {
-        state.apply_action(UiAction::Do(sim::command::parse_command(command).unwrap()));
+        state.apply_action(Action::Do(sim::command::parse_command(command).unwrap()));
     }
-    state.apply_action(UiAction::Edit(actions::RunEdit::Parameter("nodes=3".to_owned())));
+    state.apply_action(Action::Edit(actions::RunEdit::Parameter("nodes=3".to_owned())));
 
     let linked = Run::from_link(&state.share_link(), catalog::LABS).unwrap().run;
     assert_eq!((&linked, linked.commands.len()), (state.playback.run(), 1));
-    state.apply_action(UiAction::Window(Command::Undo));
+    state.apply_action(Action::Menu(MenuCommand::Undo));
     assert_eq!(state.playback.run().commands.len(), 2);
 }
 
@@ -345,7 +345,7 @@ fn a_run_still_opens_after_the_cluster_shrinks_below_a_crashed_node() {
 fn a_reload_does_not_lengthen_a_puzzle_of_moves() {
     let mut window = visit(DESK, &SavedState::default(), "problem=moves-stale-leader");
     let end = window.state().state().playback.run().end;
-    act(&mut window, UiAction::Do(sim::command::parse_command("fire n3 election").unwrap()));
+    act(&mut window, Action::Do(sim::command::parse_command("fire n3 election").unwrap()));
     let run = window.state().state().playback.run().clone();
     assert!(run.end > end);
 
@@ -360,7 +360,7 @@ fn a_step_whose_run_is_too_long_for_the_address_is_reloaded() {
     assert!(address.starts_with("step=repair&"), "{address}");
 
     let state = start(&saved, &address);
-    assert_eq!((state.home, state.lesson.unwrap().current_step().id.as_str()), (None, "repair"));
+    assert_eq!((state.page, state.lesson.unwrap().current_step().id.as_str()), (None, "repair"));
 }
 
 #[test]
@@ -384,7 +384,7 @@ fn a_link_from_a_passed_challenge_shows_its_run_but_leaves_the_trials_to_do() {
 fn an_unfinished_answer_survives_a_reload_and_can_be_checked_after_skipping() {
     let mut window = visit(PHONE, &SavedState::default(), "lesson=vector-clocks");
     let exercise = lessons::find("vector-clocks").unwrap().steps[1].id.clone();
-    act(&mut window, UiAction::Lesson(LessonAction::Begin(format!("vector-clocks~{exercise}"))));
+    act(&mut window, Action::Lesson(LessonAction::Begin(format!("vector-clocks~{exercise}"))));
     click(&mut window, "Another one");
     window.get_by_label_contains("Your answer").focus();
     settle(&mut window);

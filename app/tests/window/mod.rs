@@ -32,10 +32,8 @@ pub(crate) mod startup;
 mod stories;
 pub(crate) mod top_bar;
 
-use actions::command::Command;
-use actions::{
-    AppPage, ExportRequest, LessonAction, Selection, SidePanelTab, UiAction, WhatIfAnalysisAction,
-};
+use actions::command::MenuCommand;
+use actions::{Action, AppPage, ExportRequest, LessonAction, Selection, SidePanelTab, WhatIfAnalysisAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers, PointerButton, Vec2, vec2};
 use egui_kittest::Harness;
@@ -186,7 +184,7 @@ fn a_paused_window_stops_repainting() {
 #[test]
 fn a_node_is_crashed_by_its_button_and_by_its_key() {
     let mut window = harness(DESK, lab());
-    window.state_mut().state_mut().apply_action(UiAction::Select(Selection::Actor(ActorId::node(2))));
+    window.state_mut().state_mut().apply_action(Action::Select(Selection::Actor(ActorId::node(2))));
     window.run();
     window.get_by_role_and_label(Role::Button, "Crash").click();
     window.run();
@@ -204,7 +202,7 @@ fn letters_do_nothing_once_they_are_turned_off() {
     let mut state = lab();
     state.saved.preferences.letter_keys = false;
     let mut window = harness(DESK, state);
-    window.state_mut().state_mut().apply_action(UiAction::Select(Selection::Actor(ActorId::node(2))));
+    window.state_mut().state_mut().apply_action(Action::Select(Selection::Actor(ActorId::node(2))));
     window.run();
     window.key_press(Key::C);
     window.run();
@@ -260,7 +258,7 @@ fn the_palette_opens_what_is_typed_by_its_exact_title() {
     };
     assert_eq!(open("Commands").state().state().saved.layout.tab, SidePanelTab::Commands);
     open("Create an assignment").get_by_label("Task description");
-    assert_eq!(open("Gallery of failures").state().state().home, Some(AppPage::FailureGallery));
+    assert_eq!(open("Gallery of failures").state().state().page, Some(AppPage::FailureGallery));
     for id in testkit::every_nth_unless_deep(["first-program", "one-copy"], 2) {
         let window = open(&lessons::find(id).expect("the lesson exists").title);
         assert_eq!(window.state().state().lesson.as_ref().map(ActiveLesson::lesson_id), Some(id));
@@ -270,8 +268,8 @@ fn the_palette_opens_what_is_typed_by_its_exact_title() {
 #[test]
 fn a_listed_command_can_be_edited_disabled_and_deleted() {
     let mut state = lab();
-    state.apply_action(UiAction::Do(sim::command::parse_command("crash n2").expect("a command")));
-    state.apply_action(UiAction::ShowTab(SidePanelTab::Commands));
+    state.apply_action(Action::Do(sim::command::parse_command("crash n2").expect("a command")));
+    state.apply_action(Action::ShowTab(SidePanelTab::Commands));
     let mut window = harness(DESK, state);
     window.run();
     let text = {
@@ -322,7 +320,7 @@ fn time_goes_back_and_acting_there_begins_a_branch() {
     window
         .state_mut()
         .state_mut()
-        .apply_action(UiAction::Do(sim::command::parse_command("crash n1").expect("a command")));
+        .apply_action(Action::Do(sim::command::parse_command("crash n1").expect("a command")));
     window.run();
     assert!(window.state().state().playback.branches().len() > 1);
 }
@@ -330,7 +328,7 @@ fn time_goes_back_and_acting_there_begins_a_branch() {
 #[test]
 fn the_open_run_is_restored() {
     let mut state = lab();
-    state.apply_action(UiAction::Do(sim::command::parse_command("crash n2").expect("a command")));
+    state.apply_action(Action::Do(sim::command::parse_command("crash n2").expect("a command")));
     let kept = state.to_saved_state().to_json();
     let again = State::restore(SavedState::from_json(&kept).expect("what we wrote reads"));
     assert!(!again.is_welcome_screen());
@@ -352,7 +350,7 @@ fn opening_another_run_resets_the_view() {
     window.event(eframe::egui::Event::Zoom(2.0));
     window.run();
     assert!(radius(&window) > 1.5 * before);
-    window.state_mut().state_mut().apply_action(UiAction::OpenLab("raft"));
+    window.state_mut().state_mut().apply_action(Action::OpenLab("raft"));
     pass(&mut window, 3);
     assert!(radius(&window) < 1.3 * before);
 }
@@ -360,7 +358,7 @@ fn opening_another_run_resets_the_view() {
 #[test]
 fn a_copied_link_opens_the_same_moment() {
     let mut state = lab();
-    state.apply_action(UiAction::Do(sim::command::parse_command("crash n2").expect("a command")));
+    state.apply_action(Action::Do(sim::command::parse_command("crash n2").expect("a command")));
     let link = state.playback.shareable_link();
     let mut window = harness(DESK, State::restore(SavedState::default()));
     pass(&mut window, 2);
@@ -404,8 +402,8 @@ fn the_state_is_available_as_json() {
 /// Completes a lesson like a learner who always answers "I am not sure" and presses whichever button is offered.
 fn finish(name: &str) {
     let mut state = State::restore(SavedState::default());
-    state.apply_action(UiAction::Pace(16.0));
-    state.apply_action(UiAction::Lesson(LessonAction::Begin(name.to_owned())));
+    state.apply_action(Action::Pace(16.0));
+    state.apply_action(Action::Lesson(LessonAction::Begin(name.to_owned())));
     let mut window = harness(DESK, state);
     for _ in 0..1_500 {
         pass(&mut window, 1);
@@ -423,7 +421,7 @@ fn finish(name: &str) {
                 window
                     .state_mut()
                     .state_mut()
-                    .apply_action(UiAction::Lesson(LessonAction::PerformStepAutomatically));
+                    .apply_action(Action::Lesson(LessonAction::PerformStepAutomatically));
             }
             (_, None) => {}
         }
@@ -443,21 +441,21 @@ fn the_first_lessons_are_finished_by_doing_their_steps() {
 #[test]
 fn a_lesson_puts_a_strip_in_front_and_then_the_learner_chooses() {
     let mut state = State::restore(SavedState::default());
-    state.apply_action(UiAction::Pace(16.0));
-    state.apply_action(UiAction::ShowStrip("Connections".to_owned()));
-    state.apply_action(UiAction::Lesson(LessonAction::Begin("one-bad-order".to_owned())));
+    state.apply_action(Action::Pace(16.0));
+    state.apply_action(Action::ShowView("Connections".to_owned()));
+    state.apply_action(Action::Lesson(LessonAction::Begin("one-bad-order".to_owned())));
     assert_eq!(state.active_view_id(), "Overview");
-    state.apply_action(UiAction::ShowStrip("Connections".to_owned()));
+    state.apply_action(Action::ShowView("Connections".to_owned()));
     for _ in 0..2_000 {
         let course = state.lesson.as_ref().expect("the lesson is open");
         match course.phase() {
             StepPhase::Done => break,
             StepPhase::AwaitingPrediction => {
-                state.apply_action(UiAction::Lesson(LessonAction::Choose(0)));
-                state.apply_action(UiAction::Lesson(LessonAction::SubmitAnswer));
+                state.apply_action(Action::Lesson(LessonAction::Choose(0)));
+                state.apply_action(Action::Lesson(LessonAction::SubmitAnswer));
             }
             StepPhase::AwaitingLearnerAction if !course.session().is_solution_playback_in_progress() => {
-                state.apply_action(UiAction::Lesson(LessonAction::PerformStepAutomatically))
+                state.apply_action(Action::Lesson(LessonAction::PerformStepAutomatically))
             }
             _ => {}
         }
@@ -473,9 +471,9 @@ fn a_violation_pauses_the_run_once() {
     let mut saved = SavedState::default();
     saved.layout.reveal_all_panels();
     let mut state = State::new(Playback::new(solved.run().clone()), saved);
-    state.apply_action(UiAction::Pace(16.0));
+    state.apply_action(Action::Pace(16.0));
     let play = |state: &mut State| {
-        state.apply_action(UiAction::Window(Command::Play));
+        state.apply_action(Action::Menu(MenuCommand::Play));
         (0..2_000).take_while(|_| state.tick(0.1)).count();
     };
     play(&mut state);
@@ -548,7 +546,7 @@ fn a_published_figure_is_computed_on_its_page() {
     window.get_by_label("based on 30 runs each");
     window.key_press(Key::Escape);
     window.run();
-    assert!(window.state().state().page.is_none());
+    assert!(window.state().state().overlay.is_none());
 }
 
 #[test]
@@ -588,7 +586,7 @@ waiting: one second to pass
         (state.playback, state.lesson) = (playback, Some(active));
         state.reveal_panels_for_lesson_step();
         for action in [LessonAction::Choose(0), LessonAction::SubmitAnswer] {
-            state.apply_action(UiAction::Lesson(action));
+            state.apply_action(Action::Lesson(action));
         }
         let mut window = harness(DESK, state);
         pass(&mut window, 20);
@@ -602,6 +600,6 @@ waiting: one second to pass
     let shown = [&state.playback, fixed].map(|it| (it.shown_moment().at, it.stop_reason().is_none()));
     assert!(shown[0] == shown[1] && shown[0].1 && shown[0].0 >= Time::millis(4_100), "{shown:?}");
     assert_ne!(state.playback.trace_digest(), fixed.trace_digest());
-    window.state_mut().state_mut().apply_action(UiAction::Lesson(LessonAction::NextStep));
+    window.state_mut().state_mut().apply_action(Action::Lesson(LessonAction::NextStep));
     assert!(window.state().state().beside.is_none());
 }

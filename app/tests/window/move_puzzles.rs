@@ -189,10 +189,10 @@ fn a_solved_puzzle_does_not_call_other_moves_its_solution() {
     state.open_assignment(puzzle.assignment.clone());
     state.run_frames_until_idle();
     for command in puzzle.solution() {
-        state.apply_action(UiAction::Do(command.clone()));
+        state.apply_action(Action::Do(command.clone()));
         state.run_frames_until_idle();
     }
-    state.apply_action(UiAction::Open(None));
+    state.apply_action(Action::Open(None));
 
     let mut window = harness(LAPTOP, state);
     pass(&mut window, 4);

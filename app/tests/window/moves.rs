@@ -332,7 +332,7 @@ fn messages_that_differ_only_in_their_term_say_so() {
 #[test]
 fn play_makes_moves_and_let_it_run_leaves() {
     let mut window = on_board(LAPTOP, RAFT, 1);
-    window.state_mut().state_mut().apply_action(UiAction::Pace(8.0));
+    window.state_mut().state_mut().apply_action(Action::Pace(8.0));
     click(&mut window, "Play");
     pass(&mut window, 20);
     click(&mut window, "Pause");
@@ -426,7 +426,7 @@ fn a_lesson_offers_only_its_moves_and_shows_its_marks() {
 fn a_lesson_s_solution_is_played_move_by_move() {
     let mut window = in_lesson(LAPTOP);
     click(&mut window, FIRE_N3);
-    window.state_mut().state_mut().apply_action(UiAction::Lesson(LessonAction::PerformStepAutomatically));
+    window.state_mut().state_mut().apply_action(Action::Lesson(LessonAction::PerformStepAutomatically));
 
     let mut counts = Vec::new();
     for _ in 0..40 {
@@ -494,7 +494,7 @@ fn every_lab_s_board_is_free_of_clipped_and_overlapping_text() {
     let mut wrong = Vec::new();
     for run in labs.chain(["lab raft\nset nodes=9\nset clients=12\n".to_owned()]) {
         let mut window = on_board(LAPTOP, &run, 1_500);
-        window.state_mut().state_mut().apply_action(UiAction::Pace(16.0));
+        window.state_mut().state_mut().apply_action(Action::Pace(16.0));
         click(&mut window, "Play");
         pass(&mut window, 6);
         window.state_mut().state_mut().pause_playback();

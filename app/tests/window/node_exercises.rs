@@ -88,8 +88,8 @@ fn the_keyboard_alone_answers_one_case_after_another() {
 #[test]
 fn a_rule_on_the_card_leads_to_its_exercise() {
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.apply_action(UiAction::OpenLab("raft"));
-    state.apply_action(UiAction::ShowStrip(actions::RULES_TAB_ID.to_owned()));
+    state.apply_action(Action::OpenLab("raft"));
+    state.apply_action(Action::ShowView(actions::RULES_TAB_ID.to_owned()));
     let mut window = harness(LAPTOP, state);
     pass(&mut window, 4);
 

@@ -14,7 +14,7 @@ fn save(window: &mut Harness<'static, App>, subject: &str) -> String {
     let format = ExportFormat::Svg;
     act(
         window,
-        UiAction::Export(ExportRequest {
+        Action::Export(ExportRequest {
             format,
             window: subject.to_owned(),
             causes: false,
@@ -69,9 +69,9 @@ fn the_workbench_is_saved_with_its_view_its_lanes_and_its_zoom() {
     settle(&mut window);
     assert_ne!(save(&mut window, "workbench"), plain);
 
-    act(&mut window, UiAction::Do(sim::command::parse_command("crash n1").unwrap()));
-    act(&mut window, UiAction::ShowStrip(actions::CHARTS_TAB_ID.to_owned()));
-    act(&mut window, UiAction::ShowTab(SidePanelTab::Timeline));
+    act(&mut window, Action::Do(sim::command::parse_command("crash n1").unwrap()));
+    act(&mut window, Action::ShowView(actions::CHARTS_TAB_ID.to_owned()));
+    act(&mut window, Action::ShowTab(SidePanelTab::Timeline));
     let charts = save(&mut window, "workbench");
     assert!(has_text(&charts, "Charts") && !has_text(&charts, "Undo") && !charts.contains("Choose"));
 }
@@ -96,6 +96,6 @@ fn exports_and_the_theme_switch_follow_the_system_s_theme() {
     });
     assert!(saved[0][0] != saved[1][0] && saved[0][1] != saved[1][1]);
 
-    act(&mut window, UiAction::Window(Command::ToggleTheme));
+    act(&mut window, Action::Menu(MenuCommand::ToggleTheme));
     assert_eq!(window.ctx.theme(), Theme::Dark);
 }

@@ -14,7 +14,7 @@ fn lesson(id: &str) -> &'static Lesson {
 }
 
 fn act(state: &mut State, action: LessonAction) {
-    state.apply_action(UiAction::Lesson(action));
+    state.apply_action(Action::Lesson(action));
 }
 
 fn open(state: &mut State, reference: &str) {
@@ -110,7 +110,7 @@ fn a_lesson_reopens_where_it_was_left_even_after_a_link_to_its_first_step() {
     let mut state = opened(LESSON);
     complete_step(&mut state, 0);
     open(&mut state, &step_reference(LESSON, 3));
-    state.apply_action(UiAction::OpenLab("raft"));
+    state.apply_action(Action::OpenLab("raft"));
 
     let mut state = reloaded(&state);
     state.open_link_or_run_text(&format!("#lesson={LESSON}.1")).unwrap();
@@ -164,7 +164,7 @@ fn a_node_exercise_keeps_its_score_and_gives_no_second_try_after_a_reload() {
         pass(&mut window, 3);
 
         state = reloaded(window.state().state());
-        state.apply_action(UiAction::Open(None));
+        state.apply_action(Action::Open(None));
     }
     assert!(state.saved.has_finished_lesson("t.md"));
 }
@@ -189,7 +189,7 @@ fn a_review_ends_with_its_score_and_each_revisit_link_has_a_way_back() {
 
             if index == 2 {
                 state = reloaded(&state);
-                state.apply_action(UiAction::Open(None));
+                state.apply_action(Action::Open(None));
                 complete_step(&mut state, choice);
             }
         }
@@ -219,20 +219,20 @@ fn a_review_ends_with_its_score_and_each_revisit_link_has_a_way_back() {
 #[test]
 fn back_from_a_search_result_keeps_the_query_but_the_logo_starts_afresh() {
     let mut state = lab();
-    state.apply_action(UiAction::Open(Some(AppPage::Home)));
+    state.apply_action(Action::Open(Some(AppPage::Home)));
     let mut window = show(DESK, state);
     let query = |window: &Harness<'_, App>| window.get_by_role(Role::TextInput).value().unwrap_or_default();
     press(&mut window, "Search for Paxos");
     let entry = window.state().state().browser_entry_index();
     window.key_press(Key::Enter);
     pass(&mut window, 3);
-    assert_eq!(window.state().state().home, None);
+    assert_eq!(window.state().state().page, None);
 
-    window.state_mut().state_mut().apply_action(UiAction::Open(Some(AppPage::Home)));
+    window.state_mut().state_mut().apply_action(Action::Open(Some(AppPage::Home)));
     pass(&mut window, 3);
     assert_eq!(query(&window), "");
 
-    window.state_mut().state_mut().apply_action(UiAction::Open(None));
+    window.state_mut().state_mut().apply_action(Action::Open(None));
     pass(&mut window, 3);
     assert!(window.state_mut().state_mut().go_to_browser_entry(entry));
     pass(&mut window, 3);

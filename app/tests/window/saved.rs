@@ -91,7 +91,7 @@ fn assert_restored_or_backed_up(text: &str) {
     storage.write(STATE_STORAGE_KEY, text).unwrap();
     let (_, startup) = StatePersister::open(Box::new(storage.clone()), None, false);
     let backup = storage.read(STATE_BACKUP_STORAGE_KEY);
-    assert_eq!(startup.told.is_some(), backup.is_some(), "a backup comes with a message");
+    assert_eq!(startup.notice.is_some(), backup.is_some(), "a backup comes with a message");
     match backup {
         Some(backup) => assert_eq!(backup, text),
         None if text.is_empty() => assert_eq!(startup.saved, SavedState::default()),

@@ -207,7 +207,7 @@ fn the_learner_injects_a_fault_in_a_scene_and_its_figures_stay_in_place() {
         let cluster =
             |window: &Harness<'_, App>| window.get_by_role_and_label(Role::Canvas, "Cluster").rect();
         let before = cluster(&window);
-        window.state_mut().state_mut().apply_action(UiAction::Select(Selection::Actor(ActorId::node(1))));
+        window.state_mut().state_mut().apply_action(Action::Select(Selection::Actor(ActorId::node(1))));
         pass(&mut window, 3);
         press(&mut window, "Crash");
 
@@ -248,13 +248,13 @@ fn the_workbench_is_one_click_away_and_a_panel_opens_it() {
         press(&mut window, "Back to the scene");
         assert!(window.state().scene_rect().is_some());
 
-        window.state_mut().state_mut().apply_action(UiAction::Window(Command::SendRequest));
+        window.state_mut().state_mut().apply_action(Action::Menu(MenuCommand::SendRequest));
         pass(&mut window, 3);
         assert!(window.state().scene_rect().is_none());
 
         // The explanation needs the figure.
         let crash = sim::command::parse_command("crash n1").unwrap();
-        window.state_mut().state_mut().apply_action(UiAction::Do(crash));
+        window.state_mut().state_mut().apply_action(Action::Do(crash));
         pass(&mut window, 4);
         assert!(window.state().scene_rect().is_some(), "{size}");
     }
@@ -307,9 +307,9 @@ fn a_screen_reader_finds_messages_and_links_only_while_they_stand_still() {
     let mut window = harness_of(LAPTOP, state, 0.001);
 
     for is_playing in [true, false] {
-        window.state_mut().state_mut().apply_action(UiAction::Window(Command::PlayOrPause));
+        window.state_mut().state_mut().apply_action(Action::Menu(MenuCommand::PlayOrPause));
         pass(&mut window, 4);
-        assert!(!window.state().state().playback.view().flights.is_empty());
+        assert!(!window.state().state().playback.view().in_flight.is_empty());
         for name in ["Message ", "Link n1-n2"] {
             assert_eq!(window.query_all_by_label_contains(name).count() == 0, is_playing, "{name}");
         }
@@ -320,7 +320,7 @@ fn a_screen_reader_finds_messages_and_links_only_while_they_stand_still() {
 fn a_presented_lesson_shows_its_scene_without_an_earlier_alarm() {
     let present = |step, is_done| {
         let mut window = window_at(LAPTOP, LESSON, step, is_done);
-        window.state_mut().state_mut().apply_action(UiAction::Stage(WindowLayoutMode::Presentation));
+        window.state_mut().state_mut().apply_action(Action::SetLayout(WindowLayoutMode::Presentation));
         pass(&mut window, 4);
         assert!(window.state().scene_rect().is_some() && window.query_by_label("Workbench").is_none());
         window
@@ -344,7 +344,7 @@ fn the_cluster_draws_no_arrow_for_a_message_that_is_yet_to_be_sent() {
     };
     assert_eq!(badges(&window), 2, "one is in the text and one in the cluster");
 
-    window.state_mut().state_mut().apply_action(UiAction::Seek(RunPosition::START));
+    window.state_mut().state_mut().apply_action(Action::Seek(RunPosition::START));
     pass(&mut window, 4);
     assert_eq!(badges(&window), 1);
 }
@@ -384,7 +384,7 @@ fn free_play_has_a_message_diagram_in_every_lab_and_a_link_to_it() {
         let mut state = lab();
         state.playback = Playback::new(Run::new(*about));
         state.playback.jump_to(RunPosition::end_of(Time::millis(2_000)));
-        state.apply_action(UiAction::ShowStrip("Messages".to_owned()));
+        state.apply_action(Action::ShowView("Messages".to_owned()));
         let link = format!("#{}", state.share_link());
         assert!(link.contains("&view=messages"), "{link}");
 

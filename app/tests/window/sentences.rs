@@ -46,7 +46,7 @@ impl Snapshot {
         if let Some(telling) = state.visible_summary() {
             let story = telling.generated_summary();
             self.add("story", &story.sentence);
-            story.chapters.iter().for_each(|chapter| self.add("story step", &chapter.told));
+            story.chapters.iter().for_each(|chapter| self.add("story step", &chapter.description));
             story.because.iter().for_each(|cause| self.add("cause", cause));
         }
         for timed in &run.commands {

@@ -4,7 +4,7 @@
 //!
 //! Quick depth takes a sample of the labs, lessons, moments and sizes.
 
-use actions::{AppPage, LessonAction, Selection, SidePanelTab, UiAction};
+use actions::{Action, AppPage, LessonAction, Selection, SidePanelTab};
 use drawing::canvas::overlap::{self, PaintedElement, PaintedElementKind};
 use eframe::egui::epaint::Primitive;
 use eframe::egui::{Context, Pos2, RawInput, Rect, Vec2, ViewportId, pos2, vec2};
@@ -108,7 +108,7 @@ fn every_step_of_every_lesson_at_every_size() {
     let sample = ["lost-write", "lock-expired", "ask-the-tail"].map(|id| lessons::find(id).unwrap());
     for lesson in pick_by_test_depth(sample.to_vec(), lessons::all().iter().collect()) {
         let mut state = State::new(Playback::new(Run::new(catalog::LABS[0])), SavedState::default());
-        state.apply_action(UiAction::Lesson(LessonAction::Begin(lesson.id.clone())));
+        state.apply_action(Action::Lesson(LessonAction::Begin(lesson.id.clone())));
         let mut window = Window::new(state);
         for step in 0..lesson.steps.len() {
             // Test two sizes at the start of the step and the others once it is solved, alternating from step to step.
@@ -128,7 +128,7 @@ fn every_step_of_every_lesson_at_every_size() {
                 }
             }
             steps += 1;
-            window.app.state_mut().apply_action(UiAction::Lesson(LessonAction::NextStep));
+            window.app.state_mut().apply_action(Action::Lesson(LessonAction::NextStep));
         }
     }
     assert!(steps > pick_by_test_depth(10, 60) && done == steps, "{done} of {steps} steps were done");
@@ -149,14 +149,14 @@ fn every_page_and_panel_at_the_smallest_and_the_largest() {
         AppPage::ConsistencyModels,
     ];
     for page in every_nth_unless_deep(pages, 2) {
-        window.app.state_mut().apply_action(UiAction::Open(Some(page)));
+        window.app.state_mut().apply_action(Action::Open(Some(page)));
         for text in TEXT {
             for size in every_nth_unless_deep([SIZES[0], OTHERS[0], SIZES[3]], 2) {
                 window.frame(size, text);
             }
         }
     }
-    window.app.state_mut().apply_action(UiAction::ShowTab(SidePanelTab::Inspector));
+    window.app.state_mut().apply_action(Action::ShowTab(SidePanelTab::Inspector));
     for tab in [
         SidePanelTab::Commands,
         SidePanelTab::Settings,
@@ -276,7 +276,7 @@ fn every_lab_shows_its_parts_and_groups() {
     for about in sample_labs(catalog::LABS, &["raft", "2pc", "chain", "regions", "sharding"]) {
         let mut window = Window::new(lab(about, Time::millis(600)));
         for fault in ["link all delay 90ms", "slow n1 10x", "pause n1", "crash n2"] {
-            window.app.state_mut().apply_action(UiAction::Do(sim::command::parse_command(fault).unwrap()));
+            window.app.state_mut().apply_action(Action::Do(sim::command::parse_command(fault).unwrap()));
         }
         window.app.state_mut().saved.layout.sheet = SidePanelTab::Cluster;
         for size in LOOKED_AT {
@@ -327,7 +327,7 @@ fn no_labels_overlap_on_the_timeline() {
             for text in [1.0, 2.0] {
                 let tabs = [SidePanelTab::Timeline, SidePanelTab::Cluster];
                 for (size, tab) in LOOKED_AT.into_iter().flat_map(|size| tabs.map(|tab| (size, tab))) {
-                    window.app.state_mut().apply_action(UiAction::ShowTab(tab));
+                    window.app.state_mut().apply_action(Action::ShowTab(tab));
                     window.frame(size, text);
                     let things = window.app.timeline().painted_elements();
                     let pairs = overlap::overlapping_pairs(things);
@@ -358,7 +358,7 @@ fn the_marker_stays_where_it_is_dropped() {
     saved.layout.reveal_all_panels();
     let mut state = State::new(Playback::new(Run::new(catalog::LABS[0])), saved);
     state.playback.jump_to(RunPosition::end_of(Time::millis(3_500)));
-    state.apply_action(UiAction::ShowTab(SidePanelTab::Timeline));
+    state.apply_action(Action::ShowTab(SidePanelTab::Timeline));
     let whole = state.playback.run().end;
     let mut state = Some(state);
     let build = move |cc: &mut eframe::CreationContext<'_>| {

@@ -55,7 +55,7 @@ fn a_saved_scene_is_the_same_whatever_is_lit() {
     let save = |window: &mut Harness<'_, App>, name: &str, format| {
         let name = folder.file(name);
         let request = ExportRequest { format, window: "scene".to_owned(), causes: false, name: name.clone() };
-        window.state_mut().state_mut().apply_action(UiAction::Export(request));
+        window.state_mut().state_mut().apply_action(Action::Export(request));
         pass(window, 2);
         std::fs::read(name).unwrap()
     };

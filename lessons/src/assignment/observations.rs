@@ -224,7 +224,7 @@ impl Observations {
 fn is_open_to_operator(command: &Command, lab: &dyn sim::Lab) -> bool {
     match command {
         Command::Crash { .. } | Command::Restart(_) => true,
-        Command::Verb { verb, .. } => {
+        Command::LabCommand { verb, .. } => {
             let verb = lab.names().id_for_alias(NameKind::LabCommand, verb);
             lab.verbs().iter().any(|spec| spec.client && spec.name == verb)
         }

@@ -56,7 +56,7 @@ fn message_kind<'a>(command: &'a Command, playback: &Playback) -> Option<&'a str
         | Command::Duplicate(which)
         | Command::DropNext { which, .. }
         | Command::Delay { which, .. }
-        | Command::Bend { which, .. } => which,
+        | Command::Tamper { which, .. } => which,
         _ => return None,
     };
 

@@ -35,7 +35,7 @@ pub struct LessonCheckReport {
     /// The lesson's ID.
     pub lesson: String,
     /// The problems found. Empty if the lesson passes.
-    pub wrong: Vec<LessonProblem>,
+    pub problems: Vec<LessonProblem>,
     /// What the replay showed that the author may not have meant. A lesson passes all the same.
     pub warnings: Vec<LessonProblem>,
     /// How many steps were replayed.
@@ -69,7 +69,7 @@ impl fmt::Display for LessonProblem {
 impl LessonCheckReport {
     /// Whether the lesson passed every check.
     pub fn has_passed(&self) -> bool {
-        self.wrong.is_empty()
+        self.problems.is_empty()
     }
 }
 
@@ -104,7 +104,7 @@ enum RedundantActionDetection {
 fn check_steps(lesson: LessonHandle, redundancy: RedundantActionDetection) -> LessonCheckReport {
     let mut checked = LessonCheckReport {
         lesson: lesson.id.clone(),
-        wrong: check_referenced_names(&lesson),
+        problems: check_referenced_names(&lesson),
         warnings: Vec::new(),
         steps: 0,
         events: 0,
@@ -114,7 +114,7 @@ fn check_steps(lesson: LessonHandle, redundancy: RedundantActionDetection) -> Le
         Ok(begun) => begun,
         Err(reason) => {
             checked
-                .wrong
+                .problems
                 .push(LessonProblem { line: lesson.steps.first().map_or(1, |step| step.line), reason });
             return checked;
         }
@@ -130,18 +130,18 @@ fn check_steps(lesson: LessonHandle, redundancy: RedundantActionDetection) -> Le
         };
         let played = check_step(&mut session, &mut playback, step, redundancy, &mut checked);
         if let Some(lab_error) = playback.lab_error() {
-            checked.wrong.push(LessonProblem { line: step.line, reason: lab_error.description.clone() });
+            checked.problems.push(LessonProblem { line: step.line, reason: lab_error.description.clone() });
             break;
         }
         if let Err(wrong) = played {
-            checked.wrong.push(error(wrong));
+            checked.problems.push(error(wrong));
             break;
         }
         checked.events = checked.events.max(playback.shown_event_count().0);
-        checked.wrong.extend(check_requested_panel_exists(step, &playback));
-        checked.wrong.extend(check_guarantees_are_decided(step, &playback));
-        checked.wrong.extend(check_hints(step, &playback));
-        checked.wrong.extend(actions::check_actions(&session, was_taking_moves, &playback));
+        checked.problems.extend(check_requested_panel_exists(step, &playback));
+        checked.problems.extend(check_guarantees_are_decided(step, &playback));
+        checked.problems.extend(check_hints(step, &playback));
+        checked.problems.extend(actions::check_actions(&session, was_taking_moves, &playback));
         was_taking_moves = playback.is_taking_moves();
         run::on_demand::call(|| SceneChecker::check(&session, &playback, &mut checked));
         violations.observe(&session, &playback);
@@ -150,7 +150,7 @@ fn check_steps(lesson: LessonHandle, redundancy: RedundantActionDetection) -> Le
             Ok(true) => {}
             Ok(false) => break,
             Err(wrong) => {
-                checked.wrong.push(error(wrong));
+                checked.problems.push(error(wrong));
                 break;
             }
         }
@@ -159,9 +159,9 @@ fn check_steps(lesson: LessonHandle, redundancy: RedundantActionDetection) -> Le
 
     if let Some(left) = lesson.steps.get(checked.steps) {
         let reason = format!("only {} of {} steps were reached", checked.steps, lesson.steps.len());
-        checked.wrong.push(LessonProblem { line: left.line, reason });
+        checked.problems.push(LessonProblem { line: left.line, reason });
     }
-    checked.wrong.extend(crate::check::proof::check_proofs(&lesson));
+    checked.problems.extend(crate::check::proof::check_proofs(&lesson));
     if let events @ 1.. = playback.shown_event_count().0 {
         checked.events = events;
     }
@@ -205,7 +205,7 @@ const VIEW_NAMES_IN_EVERY_LAB: [&str; 2] = ["overview", "rules"];
 /// state panels or be in `VIEW_NAMES_IN_EVERY_LAB`. Returns a problem if it is neither.
 fn check_requested_panel_exists(step: &LessonStep, playback: &Playback) -> Option<LessonProblem> {
     let wanted = step.strip.as_ref()?;
-    let strips = &playback.view().strips;
+    let strips = &playback.view().state_panels;
     let title = |id| playback.lab().names().title(sim::names::NameKind::StatePanel, id).to_lowercase();
     if strips.iter().any(|strip| strip.title.to_lowercase() == *wanted || title(strip.title) == *wanted) {
         return None;
@@ -304,7 +304,7 @@ pub(crate) fn step_expressions(step: &LessonStep) -> Vec<(usize, &Condition, Req
     let mut found = Vec::new();
     found.extend(step.play.iter().map(|play| (step.lines.play, play, RequiredExpressionType::Boolean)));
     found.extend(step.until.iter().map(|until| (step.lines.until, until, RequiredExpressionType::Boolean)));
-    for (line, actions) in [(step.line, &step.first), (step.lines.solution, &step.solution)] {
+    for (line, actions) in [(step.line, &step.setup), (step.lines.solution, &step.solution)] {
         for action in actions {
             match action {
                 StepAction::Until(condition) => {
@@ -355,7 +355,7 @@ fn check_step(
     report: &mut LessonCheckReport,
 ) -> Result<(), SolutionReplayError> {
     let problem = |line: usize, reason: &str| LessonProblem::in_step(step, line, reason);
-    let problems = &mut report.wrong;
+    let problems = &mut report.problems;
     if step.has_history_task() {
         let mistakes = run::on_demand::call(|| {
             step.history_task().map(|task| task.problems(step.lines.until, step.lines.solution))
@@ -392,7 +392,7 @@ fn check_step(
     session.perform_actions(&actions, playback)?;
     finish_replay(playback);
     // The controls are to blame only if the solution works without them.
-    report.wrong.extend(task_problems);
+    report.problems.extend(task_problems);
     check_embedded_values_match_run(&step.then, playback, step, report);
 
     if let Some(prediction) = &step.predict {
@@ -407,14 +407,14 @@ fn check_step(
             .collect();
         if right.len() != 1 {
             let reason = format!("exactly one choice must be correct, but the correct choices are {right:?}");
-            report.wrong.push(problem(step.lines.predict, &reason));
+            report.problems.push(problem(step.lines.predict, &reason));
         }
         for choice in &prediction.choices {
             check_embedded_values_match_run(std::slice::from_ref(&choice.reply), playback, step, report);
             let jumps = choice.see.as_ref().map(|see| session.evaluate_jump_time(see, playback));
             if jumps.is_some_and(|value| !value.is_truthy()) {
                 let reason = format!("the choice “{}” jumps to an event that never happens", choice.text);
-                report.wrong.push(problem(choice.line, &reason));
+                report.problems.push(problem(choice.line, &reason));
             }
         }
     }
@@ -424,7 +424,7 @@ fn check_step(
 /// Whether the action at `index` is an `until` between two requests of one client.
 fn separates_requests(solution: &[StepAction], index: usize, playback: &Playback) -> bool {
     let client = |action: &StepAction| match action.command_in(playback)? {
-        sim::Command::Verb { who, .. } => who.actor().filter(|actor| actor.is_client()),
+        sim::Command::LabCommand { who, .. } => who.actor().filter(|actor| actor.is_client()),
         _ => None,
     };
     match index.checked_sub(1).and_then(|first| solution.get(first..=index + 1)) {
@@ -493,7 +493,7 @@ fn check_embedded_values_match_run(
                     report.warnings.extend((*count != number).then(|| problem(reason)));
                 }
                 _ if value.to_string() == written => {}
-                _ => report.wrong.push(problem(format!(
+                _ => report.problems.push(problem(format!(
                     "the text says “{written}”, but the expression {is} evaluates to {value}"
                 ))),
             }

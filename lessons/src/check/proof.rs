@@ -92,7 +92,7 @@ impl Counterexample {
     fn scene(&self, lesson: &Lesson) -> Lesson {
         let step = LessonStep {
             id: "proof".to_owned(),
-            first: self.actions.clone(),
+            setup: self.actions.clone(),
             until: Some(self.fails.clone()),
             ..LessonStep::default()
         };
@@ -103,7 +103,7 @@ impl Counterexample {
     /// Returns the playback at the failure, or `None` if the run does not fail.
     fn replay(&self, lesson: &Lesson, assumption: Assumption) -> Result<Option<Playback>, String> {
         let mut scene = self.scene(lesson);
-        let mut actions = std::mem::take(&mut scene.steps[0].first);
+        let mut actions = std::mem::take(&mut scene.steps[0].setup);
         match (&self.fault, assumption) {
             (None, Assumption::Removed) => {
                 scene.set.extend(self.unless.split_whitespace().map(str::to_owned))

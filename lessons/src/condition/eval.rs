@@ -427,21 +427,22 @@ impl FunctionCall<'_> {
             .view()
             .broken
             .iter()
-            .filter(|chip| chip.sides.len() > 1 && matches!(chip.mend, sim::Command::Mend(_)));
+            .filter(|chip| chip.sides.len() > 1 && matches!(chip.mend, sim::Command::Reconnect(_)));
         cuts.into_iter().any(|chip| lies_between(&chip.sides))
     }
 
     fn actor_state_cell_value(&self) -> ConditionValue {
         let view = self.playback.view();
         let (actors, column) = (self.actors_named_by_argument(0), self.argument_text(1).parse::<u64>().ok());
-        let mut rows = view.strips.iter().flat_map(|strip| strip.rows());
+        let mut rows = view.state_panels.iter().flat_map(|strip| strip.rows());
         let row = rows.find(|row| actors.contains(&row.actor));
         let cell = row.and_then(|row| row.cells.iter().find(|cell| Some(cell.column) == column));
         if let Some(cell) = cell {
             return ConditionValue::Text(cell.text.to_string());
         }
-        let in_column =
-            |name: &String| view.strips.iter().find_map(|strip| strip.table_entry(*actors.first()?, name));
+        let in_column = |name: &String| {
+            view.state_panels.iter().find_map(|strip| strip.table_entry(*actors.first()?, name))
+        };
         let entry = self.argument_text_with_aliases(1).iter().find_map(in_column);
         entry.map_or(ConditionValue::Missing, |entry| ConditionValue::Text(entry.text.to_string()))
     }
@@ -450,7 +451,7 @@ impl FunctionCall<'_> {
         let (actors, texts) = (self.actors_named_by_argument(0), self.argument_text_with_aliases(1));
         let view = self.playback.view();
         let rows =
-            view.strips.iter().flat_map(|strip| strip.rows()).filter(|row| actors.contains(&row.actor));
+            view.state_panels.iter().flat_map(|strip| strip.rows()).filter(|row| actors.contains(&row.actor));
         let cells = rows.flat_map(|row| row.cells.iter());
         cells
             .into_iter()

@@ -74,7 +74,7 @@ impl Search {
         let from = time_of(events.start.0);
         let to = time_of(events.end.0 - 1);
 
-        let arrows = &trace.story.arrows;
+        let arrows = &trace.timeline.arrows;
         let indices: Vec<usize> = match function {
             "sent" => {
                 let start =
@@ -92,7 +92,7 @@ impl Search {
             }
             _ => {
                 // Messages need not be lost in the order in which they were sent.
-                let losses = trace.story.arrow_indices_between(from, to).filter_map(|index| {
+                let losses = trace.timeline.arrow_indices_between(from, to).filter_map(|index| {
                     let arrow = arrows.get(index)?;
                     (arrow.end.is_lost() && events.contains(&arrow.end_event))
                         .then_some((arrow.end_event, index))
@@ -104,7 +104,7 @@ impl Search {
         let is_wanted = call.message_filter();
         let occurrence = |index: usize| {
             let arrow = arrows.get(index).filter(&is_wanted)?;
-            let kind = trace.story.kinds.get(usize::from(arrow.kind))?;
+            let kind = trace.timeline.kinds.get(usize::from(arrow.kind))?;
             let title = || trace.names().title(NameKind::Message, kind);
             let MessageArrow { from, to, .. } = arrow;
             let (event, description) = match function {
@@ -133,7 +133,7 @@ fn facts(call: &FunctionCall<'_>, events: Range<EventId>) -> Vec<Occurrence> {
 
 fn commands(call: &FunctionCall<'_>, events: Range<EventId>) -> Vec<Occurrence> {
     let trace = call.playback.trace();
-    let all = &trace.story.marks;
+    let all = &trace.timeline.marks;
     let later = &all[all.partition_point(|command| command.event < events.start)..];
     let is_wanted = call.command_filter();
     let matches =
@@ -166,7 +166,7 @@ fn operations(function: &str, call: &FunctionCall<'_>, events: Range<EventId>) -
 
     let occurrence = |&(event, step): &(EventId, HistoryStep)| {
         let (HistoryStep::Invoked(id) | HistoryStep::Completed(id)) = step;
-        let operation = trace.story.operations.get(id.0 as usize)?;
+        let operation = trace.timeline.operations.get(id.0 as usize)?;
         if !clients.contains(&operation.client) || !passes_filters(operation, &filters) {
             return None;
         }

@@ -429,7 +429,7 @@ pub fn collect_names_from_sample_runs(run: &Run) -> ObservedProtocolNames {
         while !execution.poll_run_ended(u64::MAX) {}
         let trace = execution.trace();
         seen.facts.extend(trace.facts.iter().map(|fact| fact.name));
-        seen.messages.extend(trace.story.kinds.iter().copied());
+        seen.messages.extend(trace.timeline.kinds.iter().copied());
     }
     let mut playback = Playback::new(run.clone());
     for at in [0, 1_000, 3_000] {

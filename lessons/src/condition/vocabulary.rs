@@ -105,8 +105,9 @@ impl KnownLabNames {
 
     fn add_names_from_trace(&mut self, trace: &Trace) {
         self.known_names.extend(trace.facts.iter().map(|fact| (LabNameCategory::TraceFact, fact.name)));
-        self.known_names.extend(trace.story.kinds.iter().map(|kind| (LabNameCategory::MessageType, *kind)));
-        for band in trace.story.lanes.iter().flat_map(|lane| &lane.bands) {
+        self.known_names
+            .extend(trace.timeline.kinds.iter().map(|kind| (LabNameCategory::MessageType, *kind)));
+        for band in trace.timeline.lanes.iter().flat_map(|lane| &lane.bands) {
             if let TimelineActorState::Role(role) = band.state {
                 self.known_names.insert((LabNameCategory::Role, role.label));
             }

@@ -224,7 +224,7 @@ pub(crate) mod tests {
                 Lesson::parse("my-first.md", &text).unwrap_or_else(|wrong| panic!("{wrong}\n{text}"));
             assert_eq!(lesson.title, "my first");
             let checked = check_lesson(lesson);
-            assert!(checked.has_passed() && checked.steps > 1, "{lab}: {:?}\n{text}", checked.wrong);
+            assert!(checked.has_passed() && checked.steps > 1, "{lab}: {:?}\n{text}", checked.problems);
             assert!(remaining_placeholders(&text).len() > checked.steps, "what is left to write is known");
         }
     }

@@ -94,7 +94,7 @@ impl LessonStep {
     /// The actions of the step's `first:` line, and those of its `demo:` line.
     pub(crate) fn setup_and_demo(&self) -> (&[StepAction], &[StepAction]) {
         let start = self.show.iter().find_map(|entry| entry.strip_prefix("demo ")?.parse().ok());
-        start.and_then(|start| self.first.split_at_checked(start)).unwrap_or((&self.first, &[]))
+        start.and_then(|start| self.setup.split_at_checked(start)).unwrap_or((&self.setup, &[]))
     }
 
     pub(crate) fn has_demo(&self) -> bool {
@@ -103,8 +103,8 @@ impl LessonStep {
 
     /// The actions go at the end of `first`, and the entry says where they start.
     pub(crate) fn set_demo(&mut self, actions: Vec<StepAction>) {
-        self.show.push(format!("demo {}", self.first.len()));
-        self.first.extend(actions);
+        self.show.push(format!("demo {}", self.setup.len()));
+        self.setup.extend(actions);
     }
 
     /// The step's `goal:` line.

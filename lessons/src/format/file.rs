@@ -147,7 +147,7 @@ pub struct LessonStep {
     /// strip=open-rows`.
     pub strip: Option<String>,
     /// The setup actions that run immediately when the step is entered.
-    pub first: Vec<StepAction>,
+    pub setup: Vec<StepAction>,
     /// The `play:` condition. The step begins by playing the run automatically until this holds, and then pauses for the learner.
     pub play: Option<Condition>,
     /// The status text shown while the step plays the run automatically, until its `play:` condition holds.

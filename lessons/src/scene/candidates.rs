@@ -90,7 +90,7 @@ pub(super) fn places_in<'a>(
     let in_present = |target: &Target, chosen: &[ActorId]| {
         let is_shown = |actor: ActorId| chosen.is_empty() || chosen.contains(&actor);
         let actors = target.actors.iter().copied().filter(|actor| is_shown(*actor));
-        let flights = playback.view().flights.iter();
+        let flights = playback.view().in_flight.iter();
         let flights = flights.filter(|flight| {
             target.messages.contains(&flight.id) && is_shown(flight.from) && is_shown(flight.to)
         });

@@ -40,7 +40,7 @@ impl<'a> SceneChecker<'a> {
         }
         // No mark can be found in a figure that does not exist.
         if !checker.problems.is_empty() {
-            return report.wrong.extend(checker.problems);
+            return report.problems.extend(checker.problems);
         }
         report.warnings.extend(checker.empty_figure_warnings(&resolution));
 
@@ -49,7 +49,7 @@ impl<'a> SceneChecker<'a> {
             checker.check_marks(&resolution);
             checker.check_shading(&resolution);
         }
-        report.wrong.extend(checker.problems);
+        report.problems.extend(checker.problems);
     }
 
     fn empty_figure_warnings(&self, resolution: &Resolution) -> Vec<LessonProblem> {

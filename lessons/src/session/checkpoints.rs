@@ -101,7 +101,7 @@ impl LessonSession {
     /// Fails if the next step's `first:` actions cannot be performed. That step is then done, and has no explanation.
     pub fn advance_to_next_step(&mut self, playback: &mut Playback) -> Result<bool, SolutionReplayError> {
         let Some(next) = self.lesson.steps.get(self.step_index + 1) else { return Ok(false) };
-        if !next.first.first().is_some_and(StepAction::starts_new_run) {
+        if !next.setup.first().is_some_and(StepAction::starts_new_run) {
             self.go_to_checked_ending(playback);
         }
 

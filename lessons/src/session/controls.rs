@@ -188,7 +188,7 @@ impl LessonSession {
 
     /// Moves the pause to after the arrival of the messages that are worth watching.
     fn postpone_pause(&mut self, playback: &Playback) {
-        let flights = playback.view().flights.iter();
+        let flights = playback.view().in_flight.iter();
         let travelling = flights.filter(|flight| !flight.routine && !flight.held && !flight.waiting);
         let quiet_at = travelling.map(|flight| flight.arrives + QUIET_PERIOD).max();
         self.pressed.deadline = self.pressed.deadline.max(quiet_at).min(Some(self.pressed.latest_pause));
@@ -209,15 +209,16 @@ fn needs_default_wait(lines: &[ControlLine], playback: &Playback) -> bool {
 }
 
 fn is_request(command: &Command) -> bool {
-    matches!(command, Command::Verb { who, .. } if who.actor().is_some_and(|actor| actor.is_client()))
+    matches!(command, Command::LabCommand { who, .. } if who.actor().is_some_and(|actor| actor.is_client()))
 }
 
 /// Whether both commands are a client's request, and differ at most in who sends it and to which node.
 fn is_same_request(one: &Command, other: &Command) -> bool {
     match (one, other) {
-        (Command::Verb { verb, words, .. }, Command::Verb { verb: other_verb, words: other_words, .. }) => {
-            is_request(one) && verb == other_verb && words.first() == other_words.first()
-        }
+        (
+            Command::LabCommand { verb, words, .. },
+            Command::LabCommand { verb: other_verb, words: other_words, .. },
+        ) => is_request(one) && verb == other_verb && words.first() == other_words.first(),
         _ => false,
     }
 }

@@ -13,9 +13,9 @@ pub(crate) fn split_by_lab(lesson: &Lesson) -> Vec<Lesson> {
     for step in &lesson.steps {
         let mut step = step.clone();
         if let Some(StepCommand::Lab(LabRunSpec { lab_id, revision, seed, setting_assignments })) =
-            step.first.first().and_then(StepAction::command)
+            step.setup.first().and_then(StepAction::command)
         {
-            step.first.remove(0);
+            step.setup.remove(0);
             // Unlike the header, an action that names no revision runs the current one.
             let revision = revision.or_else(|| Some(catalog::lab(&lab_id)?.about().revision));
             scenes.push(Lesson {
@@ -27,7 +27,7 @@ pub(crate) fn split_by_lab(lesson: &Lesson) -> Vec<Lesson> {
             });
         }
         // Going back to a step of an earlier run continues that run.
-        if let Some(StepAction::Back(id)) = step.first.first()
+        if let Some(StepAction::Back(id)) = step.setup.first()
             && let Some(index) = scenes.iter().position(|scene| scene.step_index(id).is_some())
         {
             scenes[index..].rotate_left(1);
@@ -48,7 +48,7 @@ mod tests {
     fn a_lab_action_without_a_revision_means_the_current_one() {
         let revision = |action: &str| {
             let mut lesson = crate::find("lost-write").unwrap().clone();
-            lesson.steps[0].first = vec![StepAction::Command(action.to_owned())];
+            lesson.steps[0].setup = vec![StepAction::Command(action.to_owned())];
             split_by_lab(&lesson)[0].revision
         };
         assert_eq!(revision("lab yours"), catalog::lab("yours").unwrap().about().revision);

@@ -19,7 +19,7 @@ impl LessonStep {
     /// Returns the earlier step from which this step takes over the learner's code, as (lesson ID, step ID). Returns `None` if
     /// this step's setup has no `continue` action. `lesson` is the lesson that contains this step.
     pub fn step_supplying_starting_program<'a>(&'a self, lesson: &'a Lesson) -> Option<(&'a str, &'a str)> {
-        self.first.iter().find_map(|action| match action.command()? {
+        self.setup.iter().find_map(|action| match action.command()? {
             StepCommand::Continue { lesson: other, step } => Some((other.unwrap_or(&lesson.id), step)),
             _ => None,
         })

@@ -60,8 +60,8 @@ pub(crate) fn resembles_controls(value: &str) -> bool {
     // Any sentence such as “only n1 can write” parses as a lab's command, so that alone is no evidence.
     let mut actions =
         controls.iter().flat_map(|control| &control.variants).flat_map(|variant| &variant.actions);
-    let is_built_in =
-        actions.any(|action| !matches!(action.command(), Some(StepCommand::Simulator(Command::Verb { .. }))));
+    let is_built_in = actions
+        .any(|action| !matches!(action.command(), Some(StepCommand::Simulator(Command::LabCommand { .. }))));
     has_choices || names_actor && (is_built_in || value.contains('|'))
 }
 

@@ -101,17 +101,17 @@ fn repair(command: &Command, view: &ClusterView) -> Option<Command> {
             Some(Command::Resume(who.clone()))
         }
         Command::Hold(links) => mend_of(&|fault| fault.mend == Command::Release(links.clone())),
-        Command::Cut { groups, .. } => mend_of(&|fault| {
+        Command::Partition { groups, .. } => mend_of(&|fault| {
             let is_side = |group: &Vec<ActorSelector>| {
                 fault.sides.iter().any(|side| {
                     side.len() == group.len()
                         && side.iter().all(|id| group.contains(&ActorSelector::Actor(*id)))
                 })
             };
-            matches!(fault.mend, Command::Mend(_)) && !fault.one_way && groups.iter().all(is_side)
+            matches!(fault.mend, Command::Reconnect(_)) && !fault.one_way && groups.iter().all(is_side)
         }),
-        Command::CutOneWay { .. } => {
-            mend_of(&|fault| matches!(&fault.mend, Command::Mend(Some(cut)) if **cut == *command))
+        Command::PartitionOneWay { .. } => {
+            mend_of(&|fault| matches!(&fault.mend, Command::Reconnect(Some(cut)) if **cut == *command))
         }
         _ => None,
     }
@@ -129,7 +129,7 @@ fn availability(command: &Command, playback: &Playback) -> Availability {
         _ if let Err(error) = playback.validate_command(command) => {
             return Availability::Blocked(error.to_string());
         }
-        Command::Lie { who, how, to, .. } if to.is_empty() => {
+        Command::Byzantine { who, how, to, .. } if to.is_empty() => {
             let behaviour = if &**how == "off" { "" } else { &**how };
             actor(who, playback.view()).is_some_and(|actor| actor.lies == behaviour)
         }
@@ -156,27 +156,27 @@ fn obstacle(command: &Command, view: &ClusterView) -> Option<String> {
         Command::Resume(who) => {
             unless(actor(who, view)?.status == ActorStatus::Paused, &format!("{who} is not paused"))
         }
-        Command::Verb { who, .. } if who.actor()?.is_client() => {
+        Command::LabCommand { who, .. } if who.actor()?.is_client() => {
             unless(actor(who, view)?.waiting.is_none(), &format!("{who} is still waiting for a response"))
         }
         // Another node carries out a membership change, which is often about a node that is down.
-        Command::Verb { verb, .. } if matches!(&**verb, "add" | "remove") => None,
+        Command::LabCommand { verb, .. } if matches!(&**verb, "add" | "remove") => None,
         Command::Crash { who, .. }
         | Command::Pause { who, .. }
         | Command::Fire { who, .. }
-        | Command::Verb { who, .. } => unless(is_running(actor(who, view)?), &format!("{who} is down")),
+        | Command::LabCommand { who, .. } => unless(is_running(actor(who, view)?), &format!("{who} is down")),
         Command::Drop(which)
         | Command::Deliver(which)
         | Command::Duplicate(which)
         | Command::Delay { which, .. }
-        | Command::Bend { which, .. } => unless(is_in_flight(which, view), "no such message is in flight"),
+        | Command::Tamper { which, .. } => unless(is_in_flight(which, view), "no such message is in flight"),
         Command::Release(links) => {
             let is_released = |held: &LinkSelector| held == links || *links == LinkSelector::All;
             let is_held = has_fault(&|mend| matches!(mend, Command::Release(held) if is_released(held)));
-            unless(is_held || view.flights.iter().any(|flight| flight.held), "no messages are being held")
+            unless(is_held || view.in_flight.iter().any(|flight| flight.held), "no messages are being held")
         }
-        Command::Mend(_) => {
-            unless(has_fault(&|mend| matches!(mend, Command::Mend(_))), "there is no partition")
+        Command::Reconnect(_) => {
+            unless(has_fault(&|mend| matches!(mend, Command::Reconnect(_))), "there is no partition")
         }
         Command::Heal(_) => unless(has_fault(&|_| true), "there is no fault to heal"),
         _ => None,
@@ -188,7 +188,7 @@ fn is_in_flight(which: &MessageSelector, view: &ClusterView) -> bool {
     let is_end = |end: &Option<ActorSelector>, id| {
         end.as_ref().and_then(ActorSelector::actor).is_none_or(|named| named == id)
     };
-    let matches = view.flights.iter().filter(|flight| {
+    let matches = view.in_flight.iter().filter(|flight| {
         !flight.waiting
             && is_end(&which.from, flight.from)
             && is_end(&which.to, flight.to)

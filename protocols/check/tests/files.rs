@@ -301,7 +301,7 @@ fn an_initial_value_can_be_given() {
     let options = HistoryReadOptions { initial: Some(5.into()), ..HistoryReadOptions::default() };
     let imported = read_history_from_bytes("", text.as_bytes(), &options).unwrap();
     assert_eq!(describe_operations(&imported), ["write [5] [] Ok", "read [] [5] Ok", "write [1] [] Pending"]);
-    assert_eq!((imported.made_up, &*imported.lanes[2]), (1, "initially"));
+    assert_eq!((imported.synthetic_operations, &*imported.lanes[2]), (1, "initially"));
     assert_eq!(operations(&imported)[1].invoked, 2);
     let mutex = read_history_from_bytes("", b"{:process 0 :type :invoke :f :acquire}", &options)
         .unwrap_err()

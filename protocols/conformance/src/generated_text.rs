@@ -228,8 +228,8 @@ impl LabTextSample {
                 self.add_lesson_goal_text(&format!("fact {}", fact.name), &value.to_string());
             }
         }
-        trace.story.kinds.iter().for_each(|kind| self.record_observed_display_id(NameKind::Message, kind));
-        for operation in &trace.story.operations {
+        trace.timeline.kinds.iter().for_each(|kind| self.record_observed_display_id(NameKind::Message, kind));
+        for operation in &trace.timeline.operations {
             let source = format!("operation {}", operation.function);
             self.add_sentence(&source, &operation.result_label());
             self.add_lesson_goal_text(&source, &operation.label);
@@ -237,20 +237,20 @@ impl LabTextSample {
                 self.add_command(lab, &command);
             }
         }
-        let commands = trace.story.marks.iter().filter_map(|mark| mark.command());
+        let commands = trace.timeline.marks.iter().filter_map(|mark| mark.command());
         commands.for_each(|command| self.add_command(lab, &command));
     }
 
     fn add_command(&mut self, lab: &dyn Lab, command: &Command) {
-        if let Command::Verb { verb, .. } = command {
+        if let Command::LabCommand { verb, .. } = command {
             self.add_sentence(&format!("command {verb}"), &lab.names().describe_command(command));
         }
     }
 
     fn add_view(&mut self, view: &ClusterView) {
         view.actors.iter().for_each(|actor| self.add_actor(actor));
-        view.strips.iter().for_each(|strip| self.add_state_panel(strip));
-        for flight in &view.flights {
+        view.state_panels.iter().for_each(|strip| self.add_state_panel(strip));
+        for flight in &view.in_flight {
             self.add_sentence(
                 &format!("message {}", flight.kind),
                 &format!("{} | {}", flight.label, flight.detail),

@@ -60,7 +60,7 @@ fn check_arrows(playback: &Playback, panel: &Panel) -> Result<(), String> {
 
 fn find_fault(playback: &Playback, lanes: &Swimlanes, arrow: &LaneArrow) -> Option<&'static str> {
     let now = playback.shown_moment().at;
-    let traced = arrow.item.message.and_then(|id| playback.trace().story.arrow(id));
+    let traced = arrow.item.message.and_then(|id| playback.trace().timeline.arrow(id));
     let Some(message) = traced.filter(|message| message.sent <= now) else {
         return Some("is no traced message");
     };

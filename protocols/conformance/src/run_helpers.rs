@@ -6,7 +6,7 @@ use run::{LiveVerdict, Run};
 use sim::command::chaos::ChaosLevel;
 use sim::lab::{InvariantMode, RunSetup, StopReason};
 use sim::trace::TraceRecorder;
-use sim::{EventId, Lab, Parameters, RunPosition, Running, Time, TimedCommand, Trace};
+use sim::{EventId, Lab, Parameters, RunPosition, Simulation, Time, TimedCommand, Trace};
 use std::collections::BTreeSet;
 
 use crate::parallel::run_seeds_in_parallel;
@@ -16,7 +16,7 @@ use crate::test_depth::select_by_test_depth;
 pub struct FinishedRun {
     pub lab: &'static dyn Lab,
     /// The simulation, stopped at the end of the run.
-    pub simulation: Box<dyn Running>,
+    pub simulation: Box<dyn Simulation>,
     pub trace: Trace,
 }
 
@@ -63,7 +63,7 @@ pub fn run_to_end(lab: &'static dyn Lab, setup: RunSetup) -> FinishedRun {
 
 /// Checks the history of client operations against the lab's main guarantee, which is the first one that can be checked from a
 /// history. Returns text such as `linearizable`, `not linearizable` or `not decided`.
-pub fn main_guarantee_verdict_text(running: &dyn Running, lab: &'static dyn Lab, trace: &Trace) -> String {
+pub fn main_guarantee_verdict_text(running: &dyn Simulation, lab: &'static dyn Lab, trace: &Trace) -> String {
     let mut live = LiveChecker::new(lab, &running.setup().parameters);
     live.feed_new_history_steps(trace);
     live.poll_for_new_result(5_000_000);

@@ -15,7 +15,7 @@ use sim::protocol::DecisionNote;
 use sim::trace::{EventKind, TraceRecorder};
 use sim::view::{ClusterView, Emphasis, LogCellState, StatePanel, StatePanelBody};
 use sim::{
-    ActorId, EventId, Lab, MessageId, Parameters, RunPosition, Running, Span, Time, TimedCommand, Trace,
+    ActorId, EventId, Lab, MessageId, Parameters, RunPosition, Simulation, Span, Time, TimedCommand, Trace,
 };
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -66,7 +66,7 @@ impl ScriptConfig {
 /// Executes the commands of a scenario script on a simulated cluster and collects their output.
 pub struct ScriptRunner {
     config: ScriptConfig,
-    simulation: Box<dyn Running>,
+    simulation: Box<dyn Simulation>,
     trace: Trace,
     issued_commands: Vec<TimedCommand>,
     detail_text_by_message_id: BTreeMap<MessageId, String>,
@@ -144,7 +144,7 @@ impl ScriptRunner {
             self.print_message_event(happened, &view);
         }
         self.print_notes_and_facts(facts, &notes, &view);
-        for flight in &view.flights {
+        for flight in &view.in_flight {
             self.detail_text_by_message_id.insert(flight.id, flight.detail.clone());
         }
     }
@@ -154,7 +154,7 @@ impl ScriptRunner {
     fn print_message_event(&mut self, event_index: usize, view: &ClusterView) {
         let Some(kind) = self.trace.events.get(event_index).map(|record| record.kind) else { return };
         let (EventKind::Deliver(id) | EventKind::Lost(id)) = kind else { return };
-        let Some(arrow) = self.trace.story.arrow(id) else { return };
+        let Some(arrow) = self.trace.timeline.arrow(id) else { return };
         let detail = self.detail_text_by_message_id.remove(&id).unwrap_or_default();
         if arrow.routine {
             return;
@@ -234,9 +234,9 @@ impl ScriptRunner {
         let at = self.simulation.hand_moment();
         self.issued_commands.push(TimedCommand::new(at, command));
         self.simulation.set_commands(self.issued_commands.clone().into());
-        let marks = self.trace.story.marks.len();
+        let marks = self.trace.timeline.marks.len();
         self.print_events_until(RunPosition::end_of(at.at), |_| false);
-        if self.trace.story.marks.get(marks).is_some_and(|mark| mark.nothing_to_do) {
+        if self.trace.timeline.marks.get(marks).is_some_and(|mark| mark.nothing_to_do) {
             self.print_line("", "nothing to do");
         }
     }
@@ -275,7 +275,8 @@ impl ScriptRunner {
     /// Prints the state panel titled `title` as text. Highlighted table entries are marked with `*`.
     fn print_state_panel(&mut self, title: &str) {
         let view = self.simulation.view();
-        let Some(StatePanel { body, .. }) = view.strips.iter().find(|strip| strip.title == title) else {
+        let Some(StatePanel { body, .. }) = view.state_panels.iter().find(|strip| strip.title == title)
+        else {
             panic!("there is no strip “{title}”")
         };
         match body {

@@ -24,7 +24,7 @@ pub fn is_higher_measure_better(lab: &dyn Lab, id: &str) -> bool {
 pub(crate) fn compute_measures(lab: &dyn Lab, trace: &Trace, end: Time) -> Vec<f64> {
     let mut values = lab.measure(trace, end);
     let is_answer = |outcome| matches!(outcome, OperationOutcome::Ok | OperationOutcome::Failed);
-    let answers = trace.story.operations.iter().filter(|operation| is_answer(operation.outcome));
+    let answers = trace.timeline.operations.iter().filter(|operation| is_answer(operation.outcome));
     let answers = answers.count();
     for (measure, value) in lab.measures().iter().zip(&mut values) {
         if MIN_RESPONSES_PER_PERCENTILE.iter().any(|(id, min)| *id == measure.id && answers < *min) {

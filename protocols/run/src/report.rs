@@ -14,7 +14,7 @@ use serde::{Serialize, Serializer};
 use sim::collections::ordered::SortedMap;
 use sim::command::TimedCommand;
 use sim::ids::EventId;
-use sim::lab::{InvariantMode, InvariantStatus, Running, StopReason};
+use sim::lab::{InvariantMode, InvariantStatus, Simulation, StopReason};
 use sim::names::NameKind;
 use sim::time::{RunPosition, Time};
 use sim::trace::timeline_data::{OperationOutcome, RoleCategory};
@@ -33,7 +33,7 @@ const EVENTS_BETWEEN_CHECKER_UPDATES: u64 = 50_000;
 /// A run that is being executed to its end, with a full trace and incremental checking.
 pub struct RunExecution {
     run: Run,
-    simulation: Box<dyn Running>,
+    simulation: Box<dyn Simulation>,
     trace: Trace,
     checker: LiveChecker,
     stop_reason: Option<String>,
@@ -46,7 +46,7 @@ pub struct RunExecution {
 /// A saved state of a [`RunExecution`]. It can be resumed any number of times, each time as an independent execution.
 pub(crate) struct ExecutionSnapshot {
     run: Run,
-    simulation: Box<dyn Running>,
+    simulation: Box<dyn Simulation>,
     trace: Trace,
 }
 
@@ -64,7 +64,7 @@ impl RunExecution {
         Self::from_parts(&run, run.lab().start(run.simulator_setup()), Trace::default())
     }
 
-    fn from_parts(run: &Run, simulation: Box<dyn Running>, trace: Trace) -> Self {
+    fn from_parts(run: &Run, simulation: Box<dyn Simulation>, trace: Trace) -> Self {
         Self {
             run: run.clone(),
             stop_simulating_at: run.end,
@@ -168,7 +168,7 @@ impl RunExecution {
         &self.run
     }
 
-    pub(crate) fn simulation(&self) -> &dyn Running {
+    pub(crate) fn simulation(&self) -> &dyn Simulation {
         self.simulation.as_ref()
     }
 
@@ -397,7 +397,7 @@ impl RunExecution {
                 at_ns: self.trace.event(event)?.at.0,
             })
         });
-        FinalClusterState { leaders, told: told.collect() }
+        FinalClusterState { leaders, last_responses: told.collect() }
     }
 
     /// The moment at which the run finished: its scheduled end or, if it was stopped early, the time at which it stopped.
@@ -630,7 +630,8 @@ pub struct FinalClusterState {
     /// The nodes that believe they are leaders. Empty if the lab has no such role.
     pub leaders: Vec<SelfDeclaredLeader>,
     /// The last response that each client received.
-    pub told: Vec<LastClientResponse>,
+    #[serde(rename = "told")]
+    pub last_responses: Vec<LastClientResponse>,
 }
 
 /// A node that believes it is a leader.
@@ -675,7 +676,7 @@ impl OperationCounts {
     /// Counts the operations in a trace.
     pub fn from_trace(trace: &Trace) -> Self {
         let mut found = Self::default();
-        for operation in &trace.story.operations {
+        for operation in &trace.timeline.operations {
             let count = match operation.outcome {
                 OperationOutcome::Ok => &mut found.ok,
                 OperationOutcome::Failed => &mut found.failed,

@@ -150,7 +150,7 @@ pub(crate) fn validate_node_arguments(
     command: &Command,
     parameters: &Parameters,
 ) -> Result<(), CommandError> {
-    let Command::Verb { verb, who, words } = command else { return Ok(()) };
+    let Command::LabCommand { verb, who, words } = command else { return Ok(()) };
 
     for (index, word) in words.iter().enumerate() {
         let name = word.strip_prefix('@').unwrap_or(word);
@@ -162,7 +162,7 @@ pub(crate) fn validate_node_arguments(
         // A key or a value may look like a node's ID. The lab then accepts another word in its place.
         let mut other_words = words.clone();
         other_words[index] = word.replace(name, "x").into();
-        let other = Command::Verb { verb: verb.clone(), who: who.clone(), words: other_words };
+        let other = Command::LabCommand { verb: verb.clone(), who: who.clone(), words: other_words };
         if lab.check(&other, parameters).is_err() {
             return Err(missing);
         }

@@ -38,20 +38,20 @@ fn assert_matches_fresh_run(playback: &mut Playback) {
     let before = |event: EventId| event < events;
     assert!(old.facts.iter().filter(|fact| before(fact.event)).eq(&new.facts));
     assert!(old.history.iter().filter(|(event, _)| before(*event)).eq(&new.history));
-    assert!(old.story.marks.iter().filter(|mark| before(mark.event)).eq(&new.story.marks));
-    let sent = new.story.arrows.len();
-    for (old, new) in old.story.arrows.range(..sent).zip(&new.story.arrows) {
+    assert!(old.timeline.marks.iter().filter(|mark| before(mark.event)).eq(&new.timeline.marks));
+    let sent = new.timeline.arrows.len();
+    for (old, new) in old.timeline.arrows.range(..sent).zip(&new.timeline.arrows) {
         assert_eq!((old.sent, old.from, old.to, old.sent_by), (new.sent, new.from, new.to, new.sent_by));
         if new.end != sim::trace::timeline_data::MessageOutcome::InFlight {
             assert_eq!(old, new);
         }
     }
-    for (old, new) in old.story.lanes.iter().zip(&new.story.lanes) {
+    for (old, new) in old.timeline.lanes.iter().zip(&new.timeline.lanes) {
         assert!(old.bands.iter().filter(|band| before(band.event)).eq(&new.bands));
     }
     fresh.jump_to(playback.latest_simulated_moment());
     assert_same("all events", &listed(&playback.trace().events), &listed(&fresh.trace().events));
-    assert_same("all operations", &playback.trace().story.operations, &fresh.trace().story.operations);
+    assert_same("all operations", &playback.trace().timeline.operations, &fresh.trace().timeline.operations);
     assert_same("all arrows", &listed(&playback.timeline().arrows), &listed(&fresh.timeline().arrows));
     fresh.jump_to(playback.shown_moment());
     while fresh.advance_seek_and_checks(10_000) != PlaybackProgress::Done {}

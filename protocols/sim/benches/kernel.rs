@@ -11,7 +11,7 @@ use sim::environment::network::{LatencyModel, LinkProfile, Network};
 use sim::lab::{FaultClass, Invariant};
 use sim::protocol::ActorCounts;
 use sim::{
-    ActorId, Context, Event, Message, Parameter, Parameters, Protocol, RecoveryInfo, RunPosition, Running,
+    ActorId, Context, Event, Message, Parameter, Parameters, Protocol, RecoveryInfo, RunPosition, Simulation,
     Span, Time, Trace, TraceRecorder, World,
 };
 use support::{NoFact, Silent, setup};

@@ -246,7 +246,7 @@ impl<M: Requests> Client<M> {
             }
             Event::Timer(timer) if timer == M::TIMERS.retry => self.send_outstanding_request(true, context),
             Event::Timer(timer) if timer == M::TIMERS.give_up => self.abandon_request(context),
-            Event::Verb { verb, words } => {
+            Event::LabCommand { verb, words } => {
                 if let Ok(request) = M::read_under(context.settings(), &verb, &words) {
                     if self.queued_requests.len() < MAX_QUEUED_REQUESTS {
                         self.queued_requests.push_back(request);

@@ -74,7 +74,7 @@ pub struct Figure {
     /// says which.
     pub published: &'static [ReferenceCurve],
     /// How the simulated curves, which are compared with the reference curves, are computed.
-    pub ours: FigureReproductionMethod,
+    pub simulated: FigureReproductionMethod,
     /// Text that tells users how far the tests allow the simulated results to deviate from the reference values, such as `within
     /// 3 %`.
     pub tolerance: &'static str,

@@ -248,7 +248,7 @@ pub struct ResponseStats {
 impl ResponseStats {
     /// Collects the statistics of a run that lasted until `end`. `is_success` says whether an operation counts as successful.
     pub fn from_trace(trace: &Trace, end: Time, is_success: impl Fn(&OperationRecord) -> bool) -> Self {
-        let operations = &trace.story.operations;
+        let operations = &trace.timeline.operations;
         let answered = operations.iter().filter(|operation| is_success(operation));
         let mut sorted_latencies_nanos: Vec<u64> =
             answered.filter_map(|operation| Some(operation.completed?.since(operation.invoked).0)).collect();
@@ -260,7 +260,7 @@ impl ResponseStats {
                 .filter(|operation| operation.outcome != OperationOutcome::Pending)
                 .count() as f64,
             run_seconds: end.seconds(),
-            messages_sent: trace.story.arrows.len() as f64,
+            messages_sent: trace.timeline.arrows.len() as f64,
         }
     }
 

@@ -16,7 +16,7 @@
 //! | Declare settings and planted bugs | [`Settings`] and [`Potholes`] |
 //! | Check the nodes' state | [`Fact`](derive@Fact), [`Invariants`] and [`Monitor`] |
 //! | Show the nodes' state | [`ActorView`](view::ActorView) and [`Whiteboard`](whiteboard::Whiteboard) |
-//! | Run a cluster and inspect it | [`Lab`], [`Running`], [`ClusterView`] and [`Trace`] |
+//! | Run a cluster and inspect it | [`Lab`], [`Simulation`], [`ClusterView`] and [`Trace`] |
 //!
 //! The `potholes` crate opens your lab in the window, `conformance` tests it, and `run` checks a single run.
 //!
@@ -87,7 +87,7 @@
 //! | [`roster`], [`whiteboard`], [`rules`] | each actor's part; the lab's picture; its rule card |
 //! | [`kit`] | helpers that labs share, such as common settings, the standard faults and metrics |
 //! | [`client`] | a client that sends requests, retries them and eventually gives up |
-//! | [`lab`] | the type-erased [`Lab`] and [`Running`], and a lab's metadata |
+//! | [`lab`] | the type-erased [`Lab`] and [`Simulation`], and a lab's metadata |
 //! | [`figure`] | time-series charts of a run, and published figures that a lab reproduces |
 //! | [`view`], [`timeline_data`], [`trace`], [`facts`] | the cluster at one moment; the timeline's data; the complete record |
 //! | [`world`] | the simulation engine |
@@ -127,7 +127,7 @@ pub use derive::{
 pub use ids::{ActorId, EventId, MessageId, OperationId, SyncId};
 pub use lab::code::{ProgramError, ProgramSource};
 pub use lab::parameter::{Parameter, ParameterValue, Parameters};
-pub use lab::{Lab, LabInfo, LabList, ProtocolLab, Running};
+pub use lab::{Lab, LabInfo, LabList, ProtocolLab, Simulation};
 pub use protocol::context::Context;
 pub use protocol::{Event, Fact, Message, Monitor, Protocol, RecoveryInfo};
 pub use rand;

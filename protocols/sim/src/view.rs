@@ -179,7 +179,7 @@ pub struct InFlightMessageView {
     /// A description of its full contents.
     pub detail: String,
     /// Whether it is a request rather than a response.
-    pub asks: bool,
+    pub is_request: bool,
     /// Whether it is background traffic, such as a heartbeat.
     pub routine: bool,
     /// Its size on the wire, in bytes.
@@ -194,7 +194,7 @@ pub struct InFlightMessageView {
     pub waiting: bool,
     /// Whether the message's link is partitioned, so that the message will be lost unless the link is reconnected before it
     /// arrives.
-    pub doomed: bool,
+    pub will_be_lost: bool,
 }
 
 /// An active fault or an enabled pothole (a planted bug), with the command that ends it. The UI shows each as a small label with
@@ -471,7 +471,7 @@ pub struct ClockOffsetRow {
     pub marks: SmallVec<[ClockReading; 2]>,
     /// The clock's uncertainty interval, if it has one: the earliest and the latest that the actor believes the time can be, both
     /// as offsets from true time in nanoseconds.
-    pub doubt: Option<(i64, i64)>,
+    pub uncertainty: Option<(i64, i64)>,
 }
 
 /// One clock's reading, plotted as a point in a [`ClockOffsetChart`].
@@ -504,11 +504,11 @@ pub struct ClusterView {
     /// Nodes first, then clients.
     pub actors: Vec<ActorView>,
     /// The messages in flight, oldest first.
-    pub flights: Vec<InFlightMessageView>,
+    pub in_flight: Vec<InFlightMessageView>,
     /// The active faults and the enabled potholes (planted bugs).
     pub broken: Vec<ActiveFault>,
     /// The lab's panels of protocol state, such as the nodes' logs. The first is shown by default.
-    pub strips: Vec<StatePanel>,
+    pub state_panels: Vec<StatePanel>,
     /// The pairs of actors that can exchange messages, each listed once.
     pub links: Vec<(ActorId, ActorId)>,
 }

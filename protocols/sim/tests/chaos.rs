@@ -47,7 +47,7 @@ fn kind(command: &Command) -> String {
     let text = command.to_string();
     let words: Vec<&str> = text.split(' ').collect();
     match command {
-        Command::CutOneWay { .. } => "cut one way".to_owned(),
+        Command::PartitionOneWay { .. } => "cut one way".to_owned(),
         Command::Link { .. } | Command::Clock { .. } | Command::Disk { .. } => {
             format!("{} {}", words[0], words[2])
         }
@@ -81,7 +81,7 @@ fn a_plan_is_sorted_and_only_byzantine_faults_follow_its_heal() {
             assert!(plan.iter().all(|timed| timed.at.at.0 % 1_000_000 == 0));
             assert_eq!((plan[before].at.at, &plan[before].command), (heal, &Command::Heal(Vec::new())));
             for after in &plan[before + 1..] {
-                assert!(matches!(&after.command, Command::Lie { span: None, .. }), "{after}");
+                assert!(matches!(&after.command, Command::Byzantine { span: None, .. }), "{after}");
                 lasting += 1;
             }
         }

@@ -83,8 +83,8 @@ fn quality() -> impl Strategy<Value = LinkQualityOverrides> {
 
 fn cut() -> impl Strategy<Value = Command> {
     prop_oneof![
-        prop::collection::vec(names(), 1..5).prop_map(|groups| Command::Cut { groups, span: None }),
-        (names(), names()).prop_map(|(from, to)| Command::CutOneWay { from, to, span: None }),
+        prop::collection::vec(names(), 1..5).prop_map(|groups| Command::Partition { groups, span: None }),
+        (names(), names()).prop_map(|(from, to)| Command::PartitionOneWay { from, to, span: None }),
     ]
 }
 
@@ -124,11 +124,11 @@ fn clock() -> impl Strategy<Value = Command> {
 fn fault() -> impl Strategy<Value = Command> {
     prop_oneof![
         (cut(), lasting()).prop_map(|(cut, lasting)| match cut {
-            Command::Cut { groups, .. } => Command::Cut { groups, span: lasting },
-            Command::CutOneWay { from, to, .. } => Command::CutOneWay { from, to, span: lasting },
+            Command::Partition { groups, .. } => Command::Partition { groups, span: lasting },
+            Command::PartitionOneWay { from, to, .. } => Command::PartitionOneWay { from, to, span: lasting },
             other => other,
         }),
-        prop::option::of(cut()).prop_map(|cut| Command::Mend(cut.map(Box::new))),
+        prop::option::of(cut()).prop_map(|cut| Command::Reconnect(cut.map(Box::new))),
         (who(), prop::option::of(0..=MAX_COUNT_ARGUMENT), any::<bool>())
             .prop_map(|(who, keep, torn)| Command::Crash { who, keep, torn }),
         who().prop_map(Command::Restart),
@@ -142,7 +142,7 @@ fn fault() -> impl Strategy<Value = Command> {
         clock(),
         disk(),
         (who(), name(), prop::collection::vec(who(), 0..4), lasting())
-            .prop_map(|(who, how, to, span)| Command::Lie { who, how, to, span }),
+            .prop_map(|(who, how, to, span)| Command::Byzantine { who, how, to, span }),
         (links(), quality(), lasting()).prop_map(|(links, quality, span)| Command::Link {
             links,
             quality: Some(quality),
@@ -163,17 +163,17 @@ fn by_hand() -> impl Strategy<Value = Command> {
         (message(), span()).prop_map(|(which, by)| Command::Delay { which, by }),
         message().prop_map(Command::Deliver),
         message().prop_map(Command::Duplicate),
-        (message(), name()).prop_map(|(which, how)| Command::Bend { which, how }),
+        (message(), name()).prop_map(|(which, how)| Command::Tamper { which, how }),
         links().prop_map(Command::Hold),
         links().prop_map(Command::Release),
-        any::<u32>().prop_map(Command::Redraw),
+        any::<u32>().prop_map(Command::Reseed),
         (who(), name()).prop_map(|(who, timer)| Command::Fire { who, timer }),
         (name(), "[^\\s;\\pC]{1,64}")
             .prop_map(|(parameter, value)| Command::Set { parameter, value: value.into() }),
         (site(), prop::collection::vec(actor(), 1..6)).prop_map(|(name, who)| Command::Site { name, who }),
         (prop::collection::vec(site(), 2..5), span()).prop_map(|(sites, by)| Command::Apart { sites, by }),
         ("verb_[a-z0-9_-]{0,20}", one(), prop::collection::vec("[^\\s;\\pC]{1,64}", 0..16)).prop_map(
-            |(verb, who, words)| Command::Verb {
+            |(verb, who, words)| Command::LabCommand {
                 verb: verb.into(),
                 who,
                 words: words.into_iter().map(Into::into).collect()

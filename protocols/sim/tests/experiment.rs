@@ -26,7 +26,7 @@ fn the_seed_determines_the_run() {
 #[test]
 fn measures_see_the_whole_run() {
     let (end, asked, all) = Experiment::new(&LAB).measure(Span::millis(100), |trace, end| {
-        (end, trace.count_messages(&["ask"]), trace.story.arrows.len() as f64)
+        (end, trace.count_messages(&["ask"]), trace.timeline.arrows.len() as f64)
     });
     assert_eq!(end, Time::millis(100));
     assert!(0.0 < asked && asked < all, "{asked} of {all}");

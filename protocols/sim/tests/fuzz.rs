@@ -7,7 +7,7 @@ use crate::support;
 use sim::command::chaos::{ChaosLevel, LEVEL_NAMES};
 use sim::command::{parse_command, parse_timed_command, validate_command};
 use sim::lab::StopReason;
-use sim::{ActorId, Parameters, Protocol, RunPosition, Running, Span, Time};
+use sim::{ActorId, Parameters, Protocol, RunPosition, Simulation, Span, Time};
 use support::chatter::Chatter;
 use support::puppet::Puppets;
 use support::{Run, setup};

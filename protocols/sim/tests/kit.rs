@@ -54,7 +54,7 @@ enum Promise {
     #[always("one token")]
     OneToken,
     /// The token returns once every fault has healed.
-    #[always("it goes round", once_mended, only_claimed)]
+    #[always("it goes round", after_healing, only_claimed)]
     GoesRound,
     /// It was lost.
     #[sometimes("a token is lost")]
@@ -162,7 +162,7 @@ fn potholes_and_invariants_know_each_other_by_name() {
     assert_eq!((pothole.set, pothole.title), ("impatient=on", "two tokens"));
     assert_eq!(pothole.breaks, ["one token", "linearizable"]);
     assert_eq!(
-        (Promise::ONCE_MENDED, Promise::ONLY_CLAIMED),
+        (Promise::AFTER_HEALING, Promise::ONLY_CLAIMED),
         (&["it goes round"][..], &["it goes round"][..])
     );
     for promise in [Promise::OneToken, Promise::GoesRound, Promise::Lost] {

@@ -1,4 +1,4 @@
-//! The debugger's commands for the keyboard and the command palette. The released [`Command`](crate::command::Command) is exhaustive,
+//! The debugger's commands for the keyboard and the command palette. The released [`Command`](crate::command::MenuCommand) is exhaustive,
 //! so it cannot list them.
 
 use super::LineMotion;

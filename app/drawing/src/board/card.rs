@@ -40,7 +40,7 @@ pub(super) fn show<'a>(
     let own_marks = || marks.iter().filter(|mark| mark.target.actors.contains(&card.actor));
 
     let outline = match own_marks().next() {
-        _ if change.is_some() => Stroke::new(spacing::LINE_WIDTH, palette.act),
+        _ if change.is_some() => Stroke::new(spacing::LINE_WIDTH, palette.accent),
         Some(mark) => Stroke::new(spacing::LINE_WIDTH, marks::colour(ui, mark.index)),
         None => theme::divider_stroke(ui),
     };
@@ -107,12 +107,12 @@ fn show_header<'a>(ui: &Ui, card: &'a Card, rect: Rect, next: Option<&Status>, i
     let large = |status: &Status| text::whole(ui, &status.text, font.clone(), status_colour(palette, status));
     let mut parts = vec![large(&card.status)];
     if let Some(next) = next {
-        parts.extend([text::whole(ui, " → ", font.clone(), palette.act), large(next)]);
+        parts.extend([text::whole(ui, " → ", font.clone(), palette.accent), large(next)]);
     }
 
     if parts.iter().map(|part| part.size().x).sum::<f32>() > right - left {
         let (words, colour) = match next {
-            Some(next) => (format!("→\u{a0}{}", next.text), palette.act),
+            Some(next) => (format!("→\u{a0}{}", next.text), palette.accent),
             None => (card.status.text.clone(), status_colour(palette, &card.status)),
         };
         parts = vec![text::fit(ui, &words, small(FontWeight::Semibold), colour, right - left, 2)];
@@ -203,7 +203,7 @@ fn show_value(ui: &Ui, row: &Row, next: Option<&str>, line: Rect, column: f32, s
     let mut parts = vec![old];
     if let Some(next) = next {
         let new =
-            text::fit(ui, &format!("→ {next}"), font(FontWeight::Semibold), palette.act, line.width(), 1);
+            text::fit(ui, &format!("→ {next}"), font(FontWeight::Semibold), palette.accent, line.width(), 1);
         parts.retain(|old| old.size().x + spacing::TIGHT_GAP + new.size().x <= line.width());
         parts.push(new);
     }
@@ -336,7 +336,7 @@ fn paint_button(ui: &Ui, response: &Response, is_active: bool, icon: Icon, [long
     let palette = theme::palette(ui);
     let rect = response.rect;
     let fill = widgets::hover_or_press_fill(ui, response, palette.raised);
-    let outline = if is_active { Stroke::new(spacing::LINE_WIDTH, palette.act) } else { Stroke::NONE };
+    let outline = if is_active { Stroke::new(spacing::LINE_WIDTH, palette.accent) } else { Stroke::NONE };
     ui.painter().rect(rect, spacing::CONTROL_CORNER_RADIUS, fill, outline, StrokeKind::Inside);
     widgets::paint_focus_ring(ui, response, rect, spacing::CONTROL_CORNER_RADIUS);
 

@@ -64,7 +64,7 @@ impl Footer {
         let caveat = lay_out(caveat, FontWeight::Medium, palette.text, warning_rows);
         let keys = lay_out(keys, FontWeight::Regular, palette.faint, 1);
         let summary =
-            lay_out(summary, FontWeight::Regular, if is_preview { palette.act } else { palette.soft }, 3);
+            lay_out(summary, FontWeight::Regular, if is_preview { palette.accent } else { palette.soft }, 3);
 
         let is_violation = violation.is_some();
         let lines: Vec<_> = [summary, violation, caveat, keys].into_iter().flatten().collect();
@@ -81,7 +81,7 @@ impl Footer {
     pub(super) fn show(self, ui: &mut Ui, rect: Rect, choice: &mut Option<Choice>) -> Option<Move> {
         let palette = theme::palette(ui);
         if self.is_violation || choice.is_some() {
-            let fill = if self.is_violation { palette.broken_ground } else { palette.panel };
+            let fill = if self.is_violation { palette.broken_background } else { palette.panel };
             ui.painter().rect_filled(rect, spacing::CONTROL_CORNER_RADIUS, fill);
         }
 

@@ -102,8 +102,8 @@ fn show_message<'a>(
     let is_lit = !offers.is_empty() && (response.hovered() || input.is_active(&response));
     let (fill, outline) = match mark {
         _ if is_lit => (
-            theme::blend_colours(palette.raised, palette.act, 36),
-            Stroke::new(spacing::LINE_WIDTH, palette.act),
+            theme::blend_colours(palette.raised, palette.accent, 36),
+            Stroke::new(spacing::LINE_WIDTH, palette.accent),
         ),
         Some(mark) => (palette.raised, Stroke::new(spacing::LINE_WIDTH, marks::colour(ui, mark.index))),
         None if message.obstacle.is_some() => (palette.canvas, theme::divider_stroke(ui)),
@@ -157,7 +157,7 @@ fn take_keys<'a>(ui: &Ui, message: &'a Waiting, input: &mut Input<'a>) {
 
 fn paint_shortcut(ui: &Ui, rect: Rect, icon: Icon, is_hovered: bool, ground: Color32) {
     let palette = theme::palette(ui);
-    let (fill, ink) = if is_hovered { (palette.act, palette.on_act) } else { (ground, palette.soft) };
+    let (fill, ink) = if is_hovered { (palette.accent, palette.on_accent) } else { (ground, palette.soft) };
     if is_hovered {
         ui.painter().circle_filled(rect.center(), SHORTCUT_SIZE / 2.0, fill);
     }
@@ -217,7 +217,7 @@ fn paint_words(
 
 /// Paints the first of the messages that a move would send to this inbox.
 fn paint_ghost(ui: &Ui, place: &Place<'_>, message: &SentMessage, others: usize) {
-    let act = theme::palette(ui).act;
+    let act = theme::palette(ui).accent;
     let rect = place.ghost.shrink(0.5);
 
     let mut outline = Vec::new();
@@ -249,7 +249,7 @@ pub(super) fn fold_link(ui: &Ui, rect: Rect, id: Id, label: &str, name: &str) ->
         ui,
         label,
         small(FontWeight::Semibold),
-        theme::palette(ui).act,
+        theme::palette(ui).accent,
         rect.width() - TEXT_MARGIN,
         1,
     );

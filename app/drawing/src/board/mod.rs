@@ -13,7 +13,7 @@ mod text;
 
 use actions::moves::{Effects, Table};
 use actions::text_format::format_count_with_noun;
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{Id, Pos2, Rect, ScrollArea, Sense, Ui, UiBuilder, Vec2, vec2};
 use run::moves::Move;
 use run::pictures::scene::Mark;
@@ -83,7 +83,7 @@ impl BoardView {
         self.preferred_height
     }
 
-    pub fn show(&mut self, ui: &mut Ui, rect: Rect, inputs: &BoardInputs<'_>) -> Vec<UiAction> {
+    pub fn show(&mut self, ui: &mut Ui, rect: Rect, inputs: &BoardInputs<'_>) -> Vec<Action> {
         let is_new_table =
             std::mem::replace(&mut self.revision, inputs.table.revision) != inputs.table.revision;
         if is_new_table {
@@ -122,9 +122,9 @@ impl BoardView {
         self.keep_focus(ui, &input, is_new_table);
 
         let mut actions =
-            Vec::from_iter(input.selected_actor.map(|actor| UiAction::Select(Selection::Actor(actor))));
+            Vec::from_iter(input.selected_actor.map(|actor| Action::Select(Selection::Actor(actor))));
         let clicked_mark = inputs.marks.iter().find(|mark| Some(mark.index) == input.clicked_mark);
-        actions.extend(clicked_mark.and_then(|mark| mark.moment).map(UiAction::Seek));
+        actions.extend(clicked_mark.and_then(|mark| mark.moment).map(Action::Seek));
         if let Some(tapped) = input.tapped.take() {
             self.choice = Some(tapped);
         }
@@ -230,14 +230,14 @@ impl BoardView {
         }
     }
 
-    fn move_or_preview(&mut self, ui: &Ui, input: &Input<'_>, made: Option<&Move>) -> Option<UiAction> {
+    fn move_or_preview(&mut self, ui: &Ui, input: &Input<'_>, made: Option<&Move>) -> Option<Action> {
         let pointer = ui.input(|events| events.pointer.latest_pos());
         let focus = input.focused.map(|(stop, _)| stop.id);
         if let Some(offer) = made {
             self.resting_pointer = pointer;
             self.resting_focus = focus;
             self.choice = None;
-            return Some(UiAction::Do(offer.command.clone()));
+            return Some(Action::Do(offer.command.clone()));
         }
 
         self.resting_pointer.take_if(|rest| pointer.is_none_or(|now| now.distance(*rest) > RESTING_DISTANCE));
@@ -252,6 +252,6 @@ impl BoardView {
             self.requested_preview = command.cloned();
             ui.ctx().request_repaint();
         }
-        command.map(|command| UiAction::Preview(Some(command.clone())))
+        command.map(|command| Action::Preview(Some(command.clone())))
     }
 }

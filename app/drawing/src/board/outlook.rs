@@ -21,8 +21,8 @@ const MIN_WIDTH_FOR_WORDS: f32 = 80.0;
 fn style(ui: &Ui, outlook: Outlook) -> (Icon, Color32, Color32) {
     let palette = theme::palette(ui);
     match outlook {
-        Outlook::Safe => (Icon::Check, palette.holds, palette.holds_ground),
-        Outlook::CanFail { .. } => (Icon::Flag, palette.broken, palette.broken_ground),
+        Outlook::Safe => (Icon::Check, palette.holds, palette.holds_background),
+        Outlook::CanFail { .. } => (Icon::Flag, palette.broken, palette.broken_background),
     }
 }
 

@@ -187,7 +187,7 @@ impl<'a> CardPainter<'a> {
         };
         let ink = match item.style {
             ItemStyle::Violation => {
-                paint_box(palette.broken_ground, palette.broken);
+                paint_box(palette.broken_background, palette.broken);
                 palette.broken
             }
             ItemStyle::SeriesColour(number) => {

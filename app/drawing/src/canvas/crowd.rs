@@ -52,9 +52,11 @@ pub(super) fn link_filter(
     let (is_small, now) = (inputs.view.actors.len() <= MAX_ACTORS_DRAWN_IN_FULL, inputs.view.moment.at);
     let mut recent = Vec::new();
     if !is_small {
-        let sent = inputs.story.arrow_indices_between(Time(now.0.saturating_sub(LINK_LINGER.0)), now);
-        let latest =
-            inputs.story.arrows.range(sent.start.max(sent.end.saturating_sub(MAX_RECENT_MESSAGES))..sent.end);
+        let sent = inputs.timeline.arrow_indices_between(Time(now.0.saturating_sub(LINK_LINGER.0)), now);
+        let latest = inputs
+            .timeline
+            .arrows
+            .range(sent.start.max(sent.end.saturating_sub(MAX_RECENT_MESSAGES))..sent.end);
         recent.extend(latest.map(|arrow| (arrow.from.min(arrow.to), arrow.from.max(arrow.to))));
     }
     let matters = move |link: &DrawnLink| {

@@ -1,7 +1,7 @@
 //! Input handling for the canvas. Every actor, message and link is an interactive widget with an accessible name. Drags draw
 //! partitions, box-select nodes or choose a link, and the keyboard can do the same without a pointer.
 
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{
     self, Align2, CornerRadius, CursorIcon, EventFilter, Id, Key, Modifiers, PointerButton, Rect, Response,
     Role, Sense, Shape, Stroke, StrokeKind, Ui, Vec2, WidgetInfo, emath::TSTransform, vec2,
@@ -41,7 +41,7 @@ impl Canvas {
         geometry: &NetworkGeometry,
         to_screen: TSTransform,
         painter: &mut CanvasPainter<'_>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         // Idle links can come and go while the run plays, as messages do.
         let is_moving = self.are_messages_moving;
@@ -63,10 +63,10 @@ impl Canvas {
                 .accesskit_node_builder(response.id, |node| node.add_action(egui::accesskit::Action::Click));
             let pressed = response.has_focus() && is_activation_key_pressed(ui);
             if pressed || is_clicked_via_accesskit(ui, response.id) {
-                actions.push(UiAction::Select(Selection::Link(a, b)));
+                actions.push(Action::Select(Selection::Link(a, b)));
             }
             if response.has_focus() {
-                let stroke = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, painter.palette.act);
+                let stroke = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, painter.palette.accent);
                 painter.shapes.push(Shape::circle_stroke(middle, 9.0, stroke));
                 if is_menu_key_pressed(ui) {
                     self.open_menu(FaultMenuTarget::Link(a, b), middle);
@@ -82,9 +82,9 @@ impl Canvas {
         geometry: &NetworkGeometry,
         to_screen: TSTransform,
         pills: &[(Rect, usize)],
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
-        let dots = geometry.couriers.iter().filter(|_| geometry.dots).take(MAX_ACCESSIBLE_WIDGETS_PER_KIND);
+        let dots = geometry.messages.iter().filter(|_| geometry.dots).take(MAX_ACCESSIBLE_WIDGETS_PER_KIND);
         let dots = dots.map(|courier| {
             (Rect::from_center_size(to_screen * courier.at, Vec2::splat(16.0)), courier.flight, false)
         });
@@ -93,7 +93,7 @@ impl Canvas {
         let all: Vec<(Rect, usize, bool)> =
             dots.filter(|(_, flight, _)| !pilled.contains(flight)).chain(pills).collect();
         for (rect, index, pill) in all {
-            let Some(flight) = inputs.view.flights.get(index) else { continue };
+            let Some(flight) = inputs.view.in_flight.get(index) else { continue };
             let sense = if pill && !self.are_messages_moving { Sense::click() } else { Sense::CLICK };
             // On a touch screen, a pill's hit area is taller than the pill.
             let rect = if theme::is_touch_mode(ui) {
@@ -121,14 +121,14 @@ impl Canvas {
                 );
             }
             if response.clicked() {
-                actions.push(UiAction::Select(Selection::Message(flight.id)));
+                actions.push(Action::Select(Selection::Message(flight.id)));
             }
             if response.secondary_clicked() || (response.has_focus() && is_menu_key_pressed(ui)) {
                 self.open_menu(
                     FaultMenuTarget::Message(flight.id),
                     ui.input(|i| i.pointer.interact_pos()).unwrap_or(rect.center()),
                 );
-                actions.push(UiAction::Select(Selection::Message(flight.id)));
+                actions.push(Action::Select(Selection::Message(flight.id)));
             }
             if !inputs.plain {
                 response.on_hover_ui(|ui| show_message_tooltip(ui, flight, self.lab_display_names));
@@ -142,7 +142,7 @@ impl Canvas {
         inputs: &CanvasInputs<'_>,
         to_screen: TSTransform,
         painter: &mut CanvasPainter<'_>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let layout = std::mem::take(&mut self.actor_layout);
         for position in &layout.spots {
@@ -185,7 +185,7 @@ impl Canvas {
             let now = inputs.view.moment.at;
             let veiled = inputs.lens.is_some_and(|lens| lens.is_dimmed_at(position.actor, now));
             if !veiled {
-                painter.paint_state_change_pulse(position, inputs.story, now);
+                painter.paint_state_change_pulse(position, inputs.timeline, now);
             }
             if position.actor.is_node() {
                 painter.paint_node(position, actor, marks);
@@ -215,21 +215,21 @@ impl Canvas {
         actor: ActorId,
         inputs: &CanvasInputs<'_>,
         layout: &ActorLayout,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         if response.clicked() {
             let marking = ui.input(|input| input.modifiers.shift || input.modifiers.command);
             actions.push(if marking {
-                UiAction::Toggle(actor)
+                Action::Toggle(actor)
             } else {
-                UiAction::Select(Selection::Actor(actor))
+                Action::Select(Selection::Actor(actor))
             });
         }
         if response.secondary_clicked() {
             let at = response.interact_pointer_pos().or(ui.input(|input| input.pointer.interact_pos()));
             self.open_menu(FaultMenuTarget::Actor(actor), at.unwrap_or(response.rect.center()));
             if !inputs.selection.contains_actor(actor) {
-                actions.push(UiAction::Select(Selection::Actor(actor)));
+                actions.push(Action::Select(Selection::Actor(actor)));
             }
         }
         if response.drag_started_by(PointerButton::Primary)
@@ -270,7 +270,7 @@ impl Canvas {
         geometry: &NetworkGeometry,
         background: &Response,
         to_screen: TSTransform,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let finger = usize::from(theme::is_touch_mode(ui));
         let pointer = background.interact_pointer_pos().or(ui.input(|input| input.pointer.interact_pos()));
@@ -288,7 +288,7 @@ impl Canvas {
             return;
         }
         let dot = geometry
-            .couriers
+            .messages
             .iter()
             .map(|courier| (at.distance(to_screen * courier.at), courier.flight))
             .filter(|(far, _)| geometry.dots && *far < MESSAGE_HIT_RADIUS_BY_DEVICE[finger])
@@ -304,7 +304,7 @@ impl Canvas {
             _ => None,
         });
         let (selection, target) =
-            match (dot.and_then(|(_, index)| inputs.view.flights.get(index)), named, link) {
+            match (dot.and_then(|(_, index)| inputs.view.in_flight.get(index)), named, link) {
                 (Some(flight), ..) => {
                     (Selection::Message(flight.id), Some(FaultMenuTarget::Message(flight.id)))
                 }
@@ -313,7 +313,7 @@ impl Canvas {
                 (None, None, None) => (Selection::None, None),
             };
         if selection != *inputs.selection {
-            actions.push(UiAction::Select(selection));
+            actions.push(Action::Select(selection));
         }
         if let (true, Some(target)) = (background.secondary_clicked(), target) {
             self.open_menu(target, at);
@@ -333,11 +333,11 @@ impl Canvas {
         rect: Rect,
         to_screen: TSTransform,
         painter: &mut CanvasPainter<'_>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let Some(mut drag) = self.drag.take() else {
             if self.previewed_command.take().is_some() {
-                actions.push(UiAction::Preview(None));
+                actions.push(Action::Preview(None));
             }
             return;
         };
@@ -364,18 +364,18 @@ impl Canvas {
             self.paint_drag_preview(&drag, &commands, rect, to_screen, painter);
             let first = commands.first().cloned();
             if first != self.previewed_command {
-                actions.push(UiAction::Preview(first.clone()));
+                actions.push(Action::Preview(first.clone()));
                 self.previewed_command = first;
             }
             self.drag = Some(drag);
             return;
         }
         match drag {
-            DragGesture::Cut { .. } => actions.extend(commands.into_iter().map(UiAction::Do)),
+            DragGesture::Cut { .. } => actions.extend(commands.into_iter().map(Action::Do)),
             DragGesture::Band { from, to } => {
                 let marked =
                     gesture::nodes_in_box(Rect::from_two_pos(from, to), &self.actor_layout, to_screen);
-                actions.push(UiAction::Select(match marked.as_slice() {
+                actions.push(Action::Select(match marked.as_slice() {
                     [] => Selection::None,
                     [one] => Selection::Actor(*one),
                     _ => Selection::Actors(marked),
@@ -383,7 +383,7 @@ impl Canvas {
             }
             DragGesture::Join { from, over: Some(over), to } if over != from => {
                 self.open_menu(FaultMenuTarget::Link(from, over), to);
-                actions.push(UiAction::Select(Selection::Link(from.min(over), from.max(over))));
+                actions.push(Action::Select(Selection::Link(from.min(over), from.max(over))));
             }
             DragGesture::Join { .. } => {}
         }
@@ -397,7 +397,7 @@ impl Canvas {
         to_screen: TSTransform,
         painter: &mut CanvasPainter<'_>,
     ) {
-        let act = painter.palette.act;
+        let act = painter.palette.accent;
         match drag {
             DragGesture::Cut { line } => {
                 primitives::push_dashed_line(
@@ -476,7 +476,7 @@ impl Canvas {
         &mut self,
         ui: &Ui,
         inputs: &CanvasInputs<'_>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         if !inputs.keys || self.open_fault_menu.is_some() || ui.ctx().text_edit_focused() {
             return;
@@ -486,7 +486,7 @@ impl Canvas {
             return;
         };
         if ui.input_mut(|input| input.consume_key(Modifiers::NONE, Key::X)) {
-            actions.push(UiAction::Do(command));
+            actions.push(Action::Do(command));
         }
     }
 }
@@ -518,7 +518,7 @@ fn command_targets_actor(command: &Command, actor: ActorId) -> bool {
         | Command::Slow { who: selector, .. }
         | Command::Clock { who: selector, .. }
         | Command::Disk { who: selector, .. }
-        | Command::Lie { who: selector, .. }
+        | Command::Byzantine { who: selector, .. }
         | Command::Fire { who: selector, .. } => selector,
         _ => return false,
     };
@@ -549,7 +549,7 @@ fn show_message_tooltip(ui: &mut Ui, flight: &sim::view::InFlightMessageView, na
     if !flight.detail.is_empty() {
         ui.label(theme::mono_text(flight.detail.as_str()));
     }
-    let when = match (flight.held, flight.waiting, flight.doomed) {
+    let when = match (flight.held, flight.waiting, flight.will_be_lost) {
         (true, ..) => format!("Sent at {}; held until you deliver or release it", flight.sent),
         (_, true, _) => format!("Arrived at {}; queued because {} is busy", flight.arrives, flight.to),
         (.., true) => format!("Sent at {}; will be lost because of a partition", flight.sent),

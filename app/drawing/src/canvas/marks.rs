@@ -1,6 +1,6 @@
 //! A scene's marks on the cluster: an outline and a badge for each actor or message that the text points at.
 
-use actions::UiAction;
+use actions::Action;
 use eframe::egui::{FontId, Pos2, Rect, Response, Stroke, StrokeKind, Ui, Vec2, vec2};
 use run::Playback;
 use run::pictures::scene::Mark;
@@ -30,7 +30,7 @@ impl Canvas {
         playback: &Playback,
         marks: &[Mark],
         marks_past: bool,
-    ) -> Vec<UiAction> {
+    ) -> Vec<Action> {
         let mut obstacles = Vec::from_iter(self.painted_elements.iter().map(|element| element.outline));
         let to_screen = self.camera.scene_to_screen(rect);
         let boundaries = self.partition_boundaries.iter().flat_map(|boundary| &boundary.lines);
@@ -46,7 +46,7 @@ impl Canvas {
         for mark in marks {
             for (number, item) in painter.outline_items(mark).into_iter().enumerate() {
                 if painter.show_badge(mark, number, item).clicked() {
-                    actions.extend(mark.moment.map(UiAction::Seek));
+                    actions.extend(mark.moment.map(Action::Seek));
                 }
             }
         }

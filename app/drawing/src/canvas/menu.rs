@@ -5,7 +5,7 @@
 
 use crate::icons;
 use crate::theme::{self, FontWeight, TextSize, spacing};
-use actions::UiAction;
+use actions::Action;
 pub use actions::fault_controls::message_selector;
 use actions::fault_controls::{self, Control, LabFaults};
 use actions::icon::Icon;
@@ -79,7 +79,7 @@ fn menu_rows_in_lab_terms(
         FaultMenuTarget::Actor(id) => view.actor(id).map(|_| fault_controls::for_actor(id, Some(view), lab)),
         FaultMenuTarget::Link(a, b) => Some(fault_controls::for_link(a, b)),
         FaultMenuTarget::Message(id) => {
-            let flight = view.flights.iter().find(|flight| flight.id == id);
+            let flight = view.in_flight.iter().find(|flight| flight.id == id);
             flight.map(|flight| fault_controls::for_message(flight, lab))
         }
     };
@@ -111,7 +111,7 @@ fn menu_title_in_lab_terms(target: FaultMenuTarget, view: &ClusterView, names: D
         FaultMenuTarget::Actor(actor) => actor.to_string(),
         FaultMenuTarget::Link(a, b) => format!("Link between {a} and {b}"),
         FaultMenuTarget::Message(id) => view
-            .flights
+            .in_flight
             .iter()
             .find(|flight| flight.id == id)
             .map(|flight| message_title(names, flight.kind, flight.from, flight.to))
@@ -134,7 +134,7 @@ pub fn show_fault_menu(
     menu: OpenFaultMenu,
     view: &ClusterView,
     lab_entries: LabMenuEntries<'_>,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) -> bool {
     show_menu_in_lab_terms(
         ui,
@@ -155,7 +155,7 @@ pub(super) fn show_menu_in_lab_terms(
     lab_entries: LabMenuEntries<'_>,
     names: DisplayNames,
     is_allowed: &dyn Fn(&Command) -> bool,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) -> bool {
     let mut rows = menu_rows_in_lab_terms(menu.target, view, lab_entries, names);
     rows.iter_mut().for_each(|row| row.choices.retain(|choice| is_allowed(&choice.command)));
@@ -187,7 +187,7 @@ pub(super) fn show_menu_in_lab_terms(
                 }
             });
         });
-    let chosen = actions.iter().any(|action| matches!(action, UiAction::Do(_)));
+    let chosen = actions.iter().any(|action| matches!(action, Action::Do(_)));
     if chosen || ui.input(|input| input.key_pressed(eframe::egui::Key::Escape)) {
         stays_open = false;
     }
@@ -197,7 +197,7 @@ pub(super) fn show_menu_in_lab_terms(
     let before: Option<Command> = ui.data(|data| data.get_temp(preview_id).unwrap_or_default());
     if hovered_command != before {
         ui.data_mut(|data| data.insert_temp(preview_id, hovered_command.clone()));
-        actions.push(UiAction::Preview(hovered_command));
+        actions.push(Action::Preview(hovered_command));
     }
     stays_open
 }
@@ -206,7 +206,7 @@ fn show_menu_row(
     ui: &mut Ui,
     row: &MenuRow,
     hovered_command: &mut Option<Command>,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let height = theme::control_height(ui);
     let mut choice_ui = |ui: &mut Ui, choice: &MenuButton, wide: bool| {
@@ -223,7 +223,7 @@ fn show_menu_row(
             *hovered_command = Some(choice.command.clone());
         }
         if response.clicked() {
-            actions.push(UiAction::Do(choice.command.clone()));
+            actions.push(Action::Do(choice.command.clone()));
         }
     };
     ui.horizontal_wrapped(|ui| {
@@ -333,7 +333,7 @@ mod tests {
             "{link}"
         );
         let message =
-            menu_text(FaultMenuTarget::Message(view.flights[0].id), &view, LabMenuEntries::default());
+            menu_text(FaultMenuTarget::Message(view.in_flight[0].id), &view, LabMenuEntries::default());
         assert_eq!(message, "Drop\nDeliver now\nDelay by 50 ms\nDuplicate");
         assert_eq!(
             menu_text(FaultMenuTarget::Message(MessageId(123_456)), &view, LabMenuEntries::default()),
@@ -348,7 +348,7 @@ mod tests {
         for target in [
             FaultMenuTarget::Actor(sample::n(5)),
             FaultMenuTarget::Link(sample::n(1), sample::n(2)),
-            FaultMenuTarget::Message(view.flights[0].id),
+            FaultMenuTarget::Message(view.in_flight[0].id),
         ] {
             let names: Vec<String> = menu_rows(target, &view, extras)
                 .into_iter()

@@ -33,10 +33,10 @@ impl CanvasPainter<'_> {
         let line = route.polyline_points();
         let palette = self.palette;
         let (width, colour) = match (is_highlighted, link.selected) {
-            (true, _) => (spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.act),
+            (true, _) => (spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.accent),
             _ if link.cut == [true, true] => (spacing::HAIRLINE_WIDTH, palette.faded_colour(palette.link)),
             (_, true) => {
-                (spacing::HAIRLINE_WIDTH, crate::theme::blend_colours(palette.link, palette.act, 100))
+                (spacing::HAIRLINE_WIDTH, crate::theme::blend_colours(palette.link, palette.accent, 100))
             }
             _ if link.pair.1.is_client() || !link.busy => {
                 (spacing::HAIRLINE_WIDTH, crate::theme::blend_colours(palette.link, palette.canvas, 60))
@@ -130,8 +130,8 @@ impl CanvasPainter<'_> {
         let mut written = Vec::new();
         self.paint_broadcast_lines(geometry);
         let mut pills = texts.pills.iter().peekable();
-        for (message, place) in geometry.couriers.iter().zip(0usize..) {
-            let Some(flight) = view.flights.get(message.flight) else { continue };
+        for (message, place) in geometry.messages.iter().zip(0usize..) {
+            let Some(flight) = view.in_flight.get(message.flight) else { continue };
             if matches!(message.place, DeliveryState::Waiting(_)) {
                 continue;
             }
@@ -144,7 +144,7 @@ impl CanvasPainter<'_> {
             self.paint_message_dot(
                 message,
                 flight,
-                geometry.couriers.len() > MAX_MESSAGES_BEFORE_COMPACT_DOTS,
+                geometry.messages.len() > MAX_MESSAGES_BEFORE_COMPACT_DOTS,
             );
             if !geometry.dots {
                 found.push((
@@ -218,7 +218,7 @@ impl CanvasPainter<'_> {
         let (size, palette) = (rect.size(), self.palette);
         let (colour, dim) = (self.pill_colour(message, flight), self.dim.binary_search(&flight.id).is_ok());
         let corner = CornerRadius::same((size.y / 2.0) as u8);
-        let ink_colour = if flight.asks {
+        let ink_colour = if flight.is_request {
             self.shapes.push(Shape::rect_filled(rect, corner, colour));
             if flight.routine || dim {
                 palette.text
@@ -247,7 +247,7 @@ impl CanvasPainter<'_> {
         }
         if is_selected {
             let ring = CornerRadius::same((size.y / 2.0 + 3.0) as u8);
-            let stroke = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.act);
+            let stroke = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.accent);
             self.shapes.push(Shape::rect_stroke(rect.expand(3.5), ring, stroke, StrokeKind::Middle));
         }
     }
@@ -274,7 +274,7 @@ impl CanvasPainter<'_> {
                 crate::theme::blend_colours(colour, self.palette.canvas, 120),
             );
         }
-        let inside = if flight.asks { colour } else { self.palette.canvas };
+        let inside = if flight.is_request { colour } else { self.palette.canvas };
         let radius = if is_compact { MESSAGE_DOT_RADIUS * 0.7 } else { MESSAGE_DOT_RADIUS };
         primitives::push_outlined_dot(&mut self.shapes, at, radius, colour, inside);
         if message.place == DeliveryState::Held {
@@ -284,7 +284,7 @@ impl CanvasPainter<'_> {
 
     fn paint_broadcast_lines(&mut self, geometry: &NetworkGeometry) {
         for fan in &geometry.fans {
-            let Some(messages) = geometry.couriers.get(fan.couriers.clone()) else { continue };
+            let Some(messages) = geometry.messages.get(fan.couriers.clone()) else { continue };
             let colour = messages
                 .first()
                 .map_or(self.palette.link, |message| primitives::role_colour(self.palette, message.rank));

@@ -64,7 +64,7 @@ pub mod text_layout;
 mod tiers;
 
 use actions::causal_filter::{CausalFilter, CausalVisibility};
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{
     self, Painter, PointerButton, Pos2, Rect, Response, Role, Sense, Ui, Vec2, WidgetInfo,
     emath::TSTransform, pos2, vec2,
@@ -96,7 +96,7 @@ pub struct CanvasInputs<'a> {
     /// The cluster's state at the current moment.
     pub view: &'a ClusterView,
     /// The run's history as the timeline shows it, including its messages and each actor's state changes.
-    pub story: &'a TimelineData,
+    pub timeline: &'a TimelineData,
     pub selection: &'a Selection,
     /// The lab's Byzantine behaviours and timers, for the fault menu.
     pub extras: LabMenuEntries<'a>,
@@ -131,7 +131,7 @@ impl<'a> CanvasInputs<'a> {
     pub fn new(view: &'a ClusterView, story: &'a TimelineData, selection: &'a Selection) -> Self {
         Self {
             view,
-            story,
+            timeline: story,
             selection,
             extras: LabMenuEntries::default(),
             version_word: "term",
@@ -176,7 +176,7 @@ pub struct Canvas {
     partition_boundaries: Vec<PartitionBoundary>,
     partition_boundaries_cache_key: Vec<(Vec<Vec<ActorId>>, bool)>,
     /// The fault command that releasing the current drag would issue (the first, if there are several). It is stored so that
-    /// `UiAction::Preview` is emitted only when the command changes.
+    /// `Action::Preview` is emitted only when the command changes.
     previewed_command: Option<Command>,
     /// The outlines painted in the last frame.
     painted_elements: Vec<PaintedElement>,
@@ -247,7 +247,7 @@ impl Canvas {
     }
 
     /// Paints the canvas, handles input and returns the actions that the user requested.
-    pub fn show(&mut self, ui: &mut Ui, inputs: CanvasInputs<'_>) -> Vec<UiAction> {
+    pub fn show(&mut self, ui: &mut Ui, inputs: CanvasInputs<'_>) -> Vec<Action> {
         self.show_with_menu_filter(ui, inputs, &|_| true)
     }
 
@@ -257,7 +257,7 @@ impl Canvas {
         ui: &mut Ui,
         inputs: CanvasInputs<'_>,
         is_allowed: &dyn Fn(&Command) -> bool,
-    ) -> Vec<UiAction> {
+    ) -> Vec<Action> {
         let mut actions = Vec::new();
         let (rect, background) = ui.allocate_exact_size(ui.available_size(), Sense::CLICK | Sense::DRAG);
         let count = inputs.view.actors.len();
@@ -282,7 +282,7 @@ impl Canvas {
             under: &under,
             arrangement: &self.actor_layout,
             view: inputs.view,
-            story: inputs.story,
+            timeline: inputs.timeline,
             selection: inputs.selection,
             frontiers: &self.partition_boundaries,
             talked: &self.first_message_times.since,
@@ -326,7 +326,7 @@ impl Canvas {
             brush.paint_partition_boundary(
                 frontier,
                 &geometry,
-                brush.palette.faded_colour(brush.palette.act),
+                brush.palette.faded_colour(brush.palette.accent),
             );
         }
         let shows_messages = !self.hides_messages || selected.is_some();
@@ -386,11 +386,11 @@ impl Canvas {
         let Some(lens) = inputs.lens else { return Vec::new() };
         let dim = |id: &MessageId| {
             inputs
-                .story
+                .timeline
                 .arrow(*id)
                 .is_some_and(|arrow| lens.message_visibility(&arrow) != CausalVisibility::Normal)
         };
-        inputs.view.flights.iter().map(|flight| flight.id).filter(dim).collect()
+        inputs.view.in_flight.iter().map(|flight| flight.id).filter(dim).collect()
     }
 
     fn handle_pan_and_zoom(&mut self, ui: &Ui, rect: Rect, background: &Response) {
@@ -483,7 +483,7 @@ impl Canvas {
         }
         self.actor_layout.hidden_count = self.hidden_actors.len();
         if !inputs.columns.is_empty() {
-            self.first_message_times.scan_new_messages(inputs.story);
+            self.first_message_times.scan_new_messages(inputs.timeline);
         }
         let cuts = || inputs.view.broken.iter().filter(|broken| network_geometry::is_partition(broken));
         let known = same && self.partition_boundaries_cache_key.len() == cuts().count() && {
@@ -550,11 +550,11 @@ impl Canvas {
             return None;
         }
         match inputs.preview? {
-            Command::Cut { groups, .. } => {
+            Command::Partition { groups, .. } => {
                 let sides: Vec<Vec<ActorId>> = groups.iter().map(names).collect();
                 Some(PartitionBoundary::new(&self.actor_layout, inputs.view, &sides, false))
             }
-            Command::CutOneWay { from, to, .. } => {
+            Command::PartitionOneWay { from, to, .. } => {
                 Some(PartitionBoundary::new(&self.actor_layout, inputs.view, &[names(from), names(to)], true))
             }
             _ => None,

@@ -132,7 +132,7 @@ pub struct NetworkGeometry {
     /// The visible links, with the selected ones last.
     pub links: Vec<DrawnLink>,
     /// The messages in flight.
-    pub couriers: Vec<DrawnMessage>,
+    pub messages: Vec<DrawnMessage>,
     /// The broadcasts: groups of messages of one kind that one sender sent at the same instant. Each group can share one label.
     /// The list is empty unless `dots` is true.
     pub fans: Vec<BroadcastMessageGroup>,
@@ -153,7 +153,7 @@ pub struct NetworkGeometryInputs<'a> {
     /// The cluster's state at the current moment.
     pub view: &'a ClusterView,
     /// The run's history as the timeline shows it, including every message and its outcome.
-    pub story: &'a TimelineData,
+    pub timeline: &'a TimelineData,
     pub selection: &'a Selection,
     /// The active partitions.
     pub frontiers: &'a [PartitionBoundary],
@@ -195,7 +195,7 @@ impl NetworkGeometry {
         let regions = scene.arrangement.regions.clone();
         let links = scene.visible_links();
         let losses = scene.recent_lost_message_markers(&links);
-        Self { regions, links, couriers: messages, fans, dots, losses }
+        Self { regions, links, messages: messages, fans, dots, losses }
     }
 }
 
@@ -246,10 +246,10 @@ impl NetworkGeometryInputs<'_> {
         window: Span,
     ) -> impl Iterator<Item = (MessageId, sim::trace::timeline_data::MessageArrow)> {
         let now = self.now();
-        let range = self.story.arrow_indices_between(Time(now.0.saturating_sub(window.0)), now);
+        let range = self.timeline.arrow_indices_between(Time(now.0.saturating_sub(window.0)), now);
         let start = range.start.max(range.end.saturating_sub(MAX_RECENT_MESSAGES_SCANNED));
         let messages = (start..range.end).map(|index| MessageId(index as u64));
-        messages.zip(self.story.arrows.range(start..range.end))
+        messages.zip(self.timeline.arrows.range(start..range.end))
     }
 
     /// Returns where `route` first crosses the boundary of a partition that blocks messages from `from` to `to`, as a fraction of
@@ -265,7 +265,7 @@ impl NetworkGeometryInputs<'_> {
     fn visible_links(&self) -> Vec<DrawnLink> {
         let nodes = self.view.actors.iter().filter(|actor| actor.id.is_node()).count();
         let mut busy_links: SortedMap<ActorPair, ()> = SortedMap::new();
-        for flight in &self.view.flights {
+        for flight in &self.view.in_flight {
             busy_links.insert(ordered_pair(flight.from, flight.to), ());
         }
         let clients = self.client_links();
@@ -433,7 +433,7 @@ impl NetworkGeometryInputs<'_> {
             }
         }
         links.extend(newest.into_iter().map(|(client, node)| (ordered_pair(client, node), ())));
-        for flight in &self.view.flights {
+        for flight in &self.view.in_flight {
             if flight.from.is_client() || flight.to.is_client() {
                 links.insert(ordered_pair(flight.from, flight.to), ());
             }
@@ -462,7 +462,8 @@ impl NetworkGeometryInputs<'_> {
     /// The receiver of the last message that `sender` sent, unless many others have been sent since.
     fn last_receiver(&self, sender: ActorId) -> Option<ActorId> {
         const MAX_MESSAGES_SEARCHED: usize = 500;
-        let sent = self.story.arrows.range(self.story.arrow_indices_between(sim::Time::ZERO, self.now()));
+        let sent =
+            self.timeline.arrows.range(self.timeline.arrow_indices_between(sim::Time::ZERO, self.now()));
         sent.rev().take(MAX_MESSAGES_SEARCHED).find(|it| it.from == sender).map(|it| it.to)
     }
 
@@ -492,8 +493,8 @@ impl NetworkGeometryInputs<'_> {
     fn messages_to_draw(&self) -> Vec<DrawnMessage> {
         let now = self.now();
         let mut waiting: SortedMap<ActorId, u16> = SortedMap::new();
-        let mut messages = Vec::with_capacity(self.view.flights.len());
-        for (index, flight) in self.view.flights.iter().enumerate() {
+        let mut messages = Vec::with_capacity(self.view.in_flight.len());
+        for (index, flight) in self.view.in_flight.iter().enumerate() {
             let Some(route) = self.route_between(flight.from, flight.to) else { continue };
             let (place, part) = if flight.waiting {
                 let before = waiting.entry(flight.to).or_default();
@@ -504,7 +505,7 @@ impl NetworkGeometryInputs<'_> {
             } else {
                 (DeliveryState::InFlight, flight_progress(flight, now))
             };
-            let open = if flight.doomed {
+            let open = if flight.will_be_lost {
                 self.partition_crossing_fraction(flight.from, flight.to, route).unwrap_or(1.0)
             } else {
                 1.0
@@ -525,14 +526,14 @@ impl NetworkGeometryInputs<'_> {
             return RoleCategory::Client;
         }
         let recorded =
-            self.story.arrow(flight.id).filter(|arrow| arrow.from == flight.from).map(|arrow| arrow.rank);
+            self.timeline.arrow(flight.id).filter(|arrow| arrow.from == flight.from).map(|arrow| arrow.rank);
         let now = || self.view.actor(flight.from).and_then(|actor| actor.role).map(|role| role.rank);
         recorded.or_else(now).unwrap_or(RoleCategory::Follower)
     }
 
     fn group_broadcasts(&self, messages: &[DrawnMessage]) -> Vec<BroadcastMessageGroup> {
         let key = |message: &DrawnMessage| {
-            let flight = self.view.flights.get(message.flight)?;
+            let flight = self.view.in_flight.get(message.flight)?;
             (message.place == DeliveryState::InFlight).then_some((flight.from, flight.kind, flight.sent))
         };
         let mut fans = Vec::new();
@@ -657,8 +658,8 @@ impl fmt::Display for NetworkGeometryDump<'_> {
             }
             writeln!(f, "{}", if link.selected { " selected" } else { "" })?;
         }
-        for message in &geometry.couriers {
-            let Some(flight) = scene.view.flights.get(message.flight) else { continue };
+        for message in &geometry.messages {
+            let Some(flight) = scene.view.in_flight.get(message.flight) else { continue };
             let [from, to] = scene.route_between(flight.from, flight.to).unwrap_or_default().ends;
             let part = message.flown / from.distance(to).max(1.0);
             let place = match message.place {

@@ -297,22 +297,22 @@ impl<'a> CanvasPainter<'a> {
         let at = position.at;
         let out = radius_with_status_rings(position.radius) - spacing::HIGHLIGHT_RING_STROKE_WIDTH / 2.0;
         if highlights.hovered && !highlights.selected {
-            let colour = self.palette.faded_colour(self.palette.act);
+            let colour = self.palette.faded_colour(self.palette.accent);
             self.shapes.push(Shape::circle_stroke(at, out, Stroke::new(spacing::LINE_WIDTH, colour)));
         }
         if highlights.selected || highlights.focused {
             self.shapes.push(Shape::circle_stroke(
                 at,
                 out,
-                Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, self.palette.act),
+                Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, self.palette.accent),
             ));
         }
         if highlights.focused && highlights.selected {
-            let stroke = Stroke::new(spacing::HAIRLINE_WIDTH, self.palette.act);
+            let stroke = Stroke::new(spacing::HAIRLINE_WIDTH, self.palette.accent);
             self.shapes.push(Shape::circle_stroke(at, out + 4.0, stroke));
         }
         if highlights.previewed {
-            let colour = self.palette.faded_colour(self.palette.act);
+            let colour = self.palette.faded_colour(self.palette.accent);
             primitives::push_dashed_ring(
                 &mut self.shapes,
                 at,
@@ -368,11 +368,11 @@ impl<'a> CanvasPainter<'a> {
         let ring = rect.expand((half * 0.3).within(2.0, 5.0));
         let round = CornerRadius::same(corner.nw.saturating_add(4));
         if highlights.hovered && !highlights.selected {
-            let stroke = Stroke::new(spacing::LINE_WIDTH, self.palette.faded_colour(self.palette.act));
+            let stroke = Stroke::new(spacing::LINE_WIDTH, self.palette.faded_colour(self.palette.accent));
             self.shapes.push(Shape::rect_stroke(ring, round, stroke, StrokeKind::Middle));
         }
         if highlights.selected || highlights.focused {
-            let stroke = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, self.palette.act);
+            let stroke = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, self.palette.accent);
             self.shapes.push(Shape::rect_stroke(ring, round, stroke, StrokeKind::Middle));
         }
         self.paint_fault_badges(&position, actor);

@@ -105,10 +105,10 @@ pub fn format_partition(command: &Command) -> String {
         selectors.iter().map(ActorSelector::to_string).collect::<Vec<_>>().join(" ")
     };
     match command {
-        Command::Cut { groups, .. } => {
+        Command::Partition { groups, .. } => {
             groups.iter().map(|group| names(group)).collect::<Vec<_>>().join(" | ")
         }
-        Command::CutOneWay { from, to, .. } => format!("{}→{}", names(from), names(to)),
+        Command::PartitionOneWay { from, to, .. } => format!("{}→{}", names(from), names(to)),
         _ => String::new(),
     }
 }

@@ -154,8 +154,10 @@ pub fn is_partition(fault: &ActiveFault) -> bool {
         return false;
     }
     match &fault.mend {
-        Command::Mend(Some(inner)) => matches!(**inner, Command::Cut { .. } | Command::CutOneWay { .. }),
-        Command::Mend(None) => fault.sides.len() > 1,
+        Command::Reconnect(Some(inner)) => {
+            matches!(**inner, Command::Partition { .. } | Command::PartitionOneWay { .. })
+        }
+        Command::Reconnect(None) => fault.sides.len() > 1,
         _ => false,
     }
 }

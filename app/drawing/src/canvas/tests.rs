@@ -1,6 +1,6 @@
 //! Tests of the canvas: its geometry as text, image snapshots, and pointer and keyboard interaction.
 
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{ColorImage, Key, Modifiers, Pos2, Theme, Ui, accesskit, pos2, vec2};
 use egui_kittest::{Harness, kittest::Queryable};
 use sim::command::{ActorSelector, Command};
@@ -28,7 +28,7 @@ fn describe(view: &ClusterView, story: &TimelineData, selection: &Selection) -> 
         under: &[],
         arrangement: &arrangement,
         view,
-        story,
+        timeline: story,
         selection,
         frontiers: &frontiers,
         talked: &talked.since,
@@ -48,7 +48,7 @@ fn columns_link_only_actors_that_communicate() {
             under: &[],
             arrangement: &arrangement,
             view,
-            story: &story,
+            timeline: &story,
             selection: &Selection::None,
             frontiers: &[],
             talked: &talked.since,
@@ -63,7 +63,7 @@ fn columns_link_only_actors_that_communicate() {
     assert_eq!(describe(&view, &talked), text);
     // Before any message is sent, adjacent columns are linked.
     view.moment = sim::RunPosition::START;
-    view.flights.clear();
+    view.in_flight.clear();
     let text = describe(&view, &talked);
     assert!(text.contains("link n1-n4\n") && !text.contains("link n1-n6"), "{text}");
 }
@@ -102,7 +102,7 @@ fn the_desk_as_text() {
 #[test]
 fn faults_as_text() {
     let (mut view, story) = sample::broken_desk();
-    view.flights[2].doomed = true;
+    view.in_flight[2].will_be_lost = true;
     let text = describe(&view, &story, &Selection::None);
     assert!(text.contains("link n3-n5 cut n3→n5\n"), "{text}");
     assert!(text.contains("append n3→n4 #1 held Leader\n"), "{text}");
@@ -120,7 +120,7 @@ fn many_messages_become_dots_and_fans() {
 #[test]
 fn messages_never_leave_their_link() {
     let (mut view, story) = sample::desk();
-    for flight in &mut view.flights {
+    for flight in &mut view.in_flight {
         (flight.sent, flight.arrives) = (Time::MAX, Time::ZERO);
     }
     let text = describe(&view, &story, &Selection::None);
@@ -133,7 +133,7 @@ struct Window {
     story: TimelineData,
     selection: Selection,
     preview: Option<Command>,
-    actions: Vec<UiAction>,
+    actions: Vec<Action>,
     columns: Vec<Vec<sim::ActorId>>,
     theme_applied: bool,
 }
@@ -170,9 +170,9 @@ impl Window {
         };
         for action in self.canvas.show(ui, shown) {
             match &action {
-                UiAction::Select(selection) => self.selection = selection.clone(),
-                UiAction::Toggle(actor) => self.selection = self.selection.with_actor_toggled(*actor),
-                UiAction::Preview(preview) => self.preview = preview.clone(),
+                Action::Select(selection) => self.selection = selection.clone(),
+                Action::Toggle(actor) => self.selection = self.selection.with_actor_toggled(*actor),
+                Action::Preview(preview) => self.preview = preview.clone(),
                 _ => {}
             }
             self.actions.push(action);
@@ -183,7 +183,7 @@ impl Window {
         let done = self
             .actions
             .iter()
-            .filter_map(|action| if let UiAction::Do(command) = action { Some(command) } else { None });
+            .filter_map(|action| if let Action::Do(command) = action { Some(command) } else { None });
         done.collect()
     }
 }
@@ -365,7 +365,7 @@ fn dragging_between_nodes_opens_the_link_menu() {
     assert_eq!(h.state().selection, Selection::Link(n(2), n(3)));
     h.get_by_label("Block n2→n3 only").click();
     h.run();
-    let one_way = Command::CutOneWay {
+    let one_way = Command::PartitionOneWay {
         from: vec![ActorSelector::Actor(n(2))],
         to: vec![ActorSelector::Actor(n(3))],
         span: None,
@@ -452,7 +452,7 @@ fn canvas_picture(
 fn pictures() {
     let palette = theme::Palette::for_theme(true);
     let desk = canvas_picture([703.0, 348.0], Theme::Dark, sample::desk(), &[], |_| {});
-    for colour in [palette.leader, palette.act, palette.follower, palette.text] {
+    for colour in [palette.leader, palette.accent, palette.follower, palette.text] {
         assert!(desk.pixels.contains(&colour), "{colour:?} is on the desk");
     }
     assert!(
@@ -472,7 +472,7 @@ fn pictures() {
         (shown.plain, shown.you, shown.reserved) = (true, Some(c(1)), 0.0);
         shown.selection = &Selection::None;
     });
-    assert!(!first.pixels.contains(&palette.act), "nothing is selected at first");
+    assert!(!first.pixels.contains(&palette.accent), "nothing is selected at first");
     assert_matches_snapshot("canvas-first", &first);
 }
 
@@ -504,7 +504,7 @@ fn a_real_run() {
                         CanvasInputs { reserved: 40.0, ..CanvasInputs::new(view, story, &selection) },
                     );
                 });
-                let logs = view.strips.first().unwrap();
+                let logs = view.state_panels.first().unwrap();
                 part(ui, crate::whiteboard::views::preferred_panel_height(logs), &mut |ui| {
                     strip.show(
                         ui,
@@ -515,7 +515,7 @@ fn a_real_run() {
                     let whole = Time::millis(30_000);
                     let mut shown =
                         crate::timeline::TimelineInputs::new(story, view.moment, whole, &selection);
-                    shown.flights = &view.flights;
+                    shown.in_flight = &view.in_flight;
                     timeline.show(ui, shown);
                 });
             });

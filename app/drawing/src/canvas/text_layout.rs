@@ -142,7 +142,7 @@ impl PlacedCanvasTexts {
             inputs
                 .scene
                 .view
-                .flights
+                .in_flight
                 .get(message.flight)
                 .is_some_and(|flight| Some(flight.id) == inputs.message)
         };
@@ -469,7 +469,7 @@ impl TextPlacer<'_> {
         }
         // An actor's own count includes expired timers, which would be mistaken for messages.
         let mut queued: sim::collections::ordered::SortedMap<ActorId, u32> = Default::default();
-        for flight in view.flights.iter().filter(|it| it.waiting) {
+        for flight in view.in_flight.iter().filter(|it| it.waiting) {
             *queued.entry(flight.to).or_default() += 1;
         }
         for position in positions.iter().filter(|position| position.radius >= 10.0) {
@@ -682,12 +682,12 @@ impl TextPlacer<'_> {
             return Some(flight.label.to_string());
         }
 
-        if !flight.asks {
+        if !flight.is_request {
             return None;
         }
 
         // A message copies one of the last few writes before it was sent.
-        let operations = &self.inputs.scene.story.operations;
+        let operations = &self.inputs.scene.timeline.operations;
         let earlier = &operations[..operations.partition_point(|operation| operation.invoked <= flight.sent)];
         let written = earlier.iter().rev().filter_map(|operation| operation.input.last());
         let mut recent = written.take(MAX_RECENT_WRITES).map(ToString::to_string);
@@ -699,12 +699,12 @@ impl TextPlacer<'_> {
     /// skipped, as are labels with no free space, but the selected message always gets one.
     fn place_message_pills(&mut self, is_selected: impl Fn(&DrawnMessage) -> bool) {
         let inputs = self.inputs;
-        for (message, place) in inputs.placed.couriers.iter().zip(0usize..) {
+        for (message, place) in inputs.placed.messages.iter().zip(0usize..) {
             let must_show = is_selected(message);
             if matches!(message.place, DeliveryState::Waiting(_)) || inputs.placed.dots && !must_show {
                 continue;
             }
-            let Some(flight) = inputs.scene.view.flights.get(message.flight) else { continue };
+            let Some(flight) = inputs.scene.view.in_flight.get(message.flight) else { continue };
             let plain_label = (inputs.plain && !flight.routine).then(|| self.plain_label(flight)).flatten();
             if (flight.routine || inputs.plain && plain_label.is_none()) && !must_show {
                 continue;
@@ -780,8 +780,9 @@ impl TextPlacer<'_> {
             return;
         }
         for fan in inputs.placed.fans.iter().take(MAX_BROADCAST_LABELS) {
-            let first = inputs.placed.couriers.get(fan.couriers.start);
-            let Some(flight) = first.and_then(|message| inputs.scene.view.flights.get(message.flight)) else {
+            let first = inputs.placed.messages.get(fan.couriers.start);
+            let Some(flight) = first.and_then(|message| inputs.scene.view.in_flight.get(message.flight))
+            else {
                 continue;
             };
             self.text_buffer.clear();

@@ -14,7 +14,7 @@ impl Picture<'_> {
         let geometry = &self.layout.geometry;
         let flow = geometry.flow;
 
-        let fill = blend_colours(palette.canvas, palette.act, 24);
+        let fill = blend_colours(palette.canvas, palette.accent, 24);
         let at_start = |corner: Pos2| flow.pos(0.0, flow.across(corner.to_vec2()));
         for pair in geometry.cut.windows(2) {
             let quad =

@@ -132,7 +132,7 @@ impl Ghosts {
 }
 
 fn tint(palette: &Palette) -> Color32 {
-    blend_colours(palette.canvas, palette.act, 20)
+    blend_colours(palette.canvas, palette.accent, 20)
 }
 
 impl Picture<'_> {
@@ -156,7 +156,7 @@ impl Picture<'_> {
     pub fn ghosts(&self, ghosts: &Ghosts) {
         let palette = theme::palette(self.ui);
         let painter = self.ui.painter();
-        let stroke = Stroke::new(1.6, palette.act);
+        let stroke = Stroke::new(1.6, palette.accent);
 
         if let Some((rank, bar)) = ghosts.role {
             painter.rect_filled(bar.translate(self.offset), 3.0, self.role_colour(rank));
@@ -173,14 +173,14 @@ impl Picture<'_> {
             self.arrow_end(*fate, end, direction, stroke, stroke);
         }
         if let Some(event) = ghosts.event {
-            let colour = if ghosts.is_violation { palette.broken } else { palette.act };
+            let colour = if ghosts.is_violation { palette.broken } else { palette.accent };
             painter.circle(event + self.offset, 5.0, colour, Stroke::new(1.0, palette.canvas));
         }
 
         for (rect, text) in &ghosts.texts {
             let text = galley(self.ui, text, Style::Label, f32::INFINITY);
             painter.rect_filled(rect.translate(self.offset).shrink2(vec2(0.0, 2.0)), 3.0, tint(palette));
-            painter.galley(rect.min + self.offset, text, palette.act);
+            painter.galley(rect.min + self.offset, text, palette.accent);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! What the pointer and the keyboard do in a diagram.
 
 use actions::text_format::capitalize_first;
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{CursorIcon, EventFilter, Key, Modifiers, Response};
 use run::pictures::diagram::{Arrow, Point};
 use sim::EventId;
@@ -53,7 +53,7 @@ impl Picture<'_> {
         response: &Response,
         hit: Option<Hit>,
         shaded: &mut Option<EventId>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         if let Some(hit) = hit {
             if !matches!(hit, Hit::Period(_)) {
@@ -74,11 +74,11 @@ impl Picture<'_> {
                 *shaded = Some(self.diagram.points[point].event).filter(|event| Some(*event) != *shaded);
             }
             Some(Hit::Arrow(arrow)) => {
-                actions.push(UiAction::Select(Selection::Message(self.diagram.arrows[arrow].message)));
+                actions.push(Action::Select(Selection::Message(self.diagram.arrows[arrow].message)));
             }
             Some(Hit::Period(_)) | None => {
                 *shaded = None;
-                actions.push(UiAction::Select(Selection::None));
+                actions.push(Action::Select(Selection::None));
             }
         }
     }
@@ -89,7 +89,7 @@ impl Picture<'_> {
         response: &Response,
         selection: &Selection,
         shaded: &mut Option<EventId>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         if !response.has_focus() {
             return;
@@ -110,7 +110,7 @@ impl Picture<'_> {
             }
             if pressed(across[direction]) {
                 actions.extend(
-                    neighbour(actors.clone().collect(), Some(selection), is_forwards).map(UiAction::Select),
+                    neighbour(actors.clone().collect(), Some(selection), is_forwards).map(Action::Select),
                 );
             }
         }
@@ -118,7 +118,7 @@ impl Picture<'_> {
         if pressed(Key::Enter) {
             let in_flight = self.diagram.arrows.iter().filter(|arrow| arrow.ended_by.is_none());
             let messages = in_flight.map(|arrow| Selection::Message(arrow.message)).collect();
-            actions.extend(neighbour(messages, Some(selection), true).map(UiAction::Select));
+            actions.extend(neighbour(messages, Some(selection), true).map(Action::Select));
         }
     }
 

@@ -18,7 +18,7 @@ mod placer;
 #[cfg(test)]
 mod tests;
 
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{
     Align2, Color32, CursorIcon, Rect, Role, ScrollArea, Sense, Stroke, StrokeKind, Ui, UiBuilder, Vec2,
     WidgetInfo, pos2, vec2,
@@ -170,7 +170,7 @@ impl DiagramView {
         spec: &DiagramSpec,
         marks: &[Mark],
         selection: &Selection,
-    ) -> Vec<UiAction> {
+    ) -> Vec<Action> {
         self.update(playback, spec, marks);
 
         let flow = Flow::for_width(rect.width());
@@ -264,7 +264,7 @@ impl DiagramView {
         playback: &Playback,
         marks: &[Mark],
         selection: &Selection,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let diagram = self.live.diagram();
         let (rect, response) = ui.allocate_exact_size(self.layout.geometry.size, Sense::click());
@@ -370,7 +370,7 @@ impl DiagramView {
         area: Rect,
         marks: &[Mark],
         selection: &Selection,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let diagram = self.live.diagram();
         let geometry = &self.layout.geometry;
@@ -415,9 +415,9 @@ impl DiagramView {
             if response.clicked() {
                 let adds = ui.input(|input| input.modifiers.shift);
                 actions.push(if adds {
-                    UiAction::Toggle(lane.actor)
+                    Action::Toggle(lane.actor)
                 } else {
-                    UiAction::Select(Selection::Actor(lane.actor))
+                    Action::Select(Selection::Actor(lane.actor))
                 });
             }
 
@@ -426,7 +426,7 @@ impl DiagramView {
                 .zip(&self.layout.anchors)
                 .find(|(_, anchors)| anchors.contains(&Anchor::Lane(index)));
             let outline = match mark {
-                _ if is_selected || response.has_focus() => palette.act,
+                _ if is_selected || response.has_focus() => palette.accent,
                 Some((mark, _)) => marks::colour(ui, mark.index),
                 None => Color32::TRANSPARENT,
             };
@@ -501,7 +501,7 @@ fn link(ui: &Ui, footer: Rect, label: &str, tooltip: &str) -> bool {
         ui.interact(rect.expand2(vec2(4.0, reach)), ui.scope_id().with("show all"), Sense::click());
     response.widget_info(|| WidgetInfo::labeled(Role::Button, true, label));
 
-    ui.painter().galley(rect.min, text, theme::palette(ui).act);
+    ui.painter().galley(rect.min, text, theme::palette(ui).accent);
     if response.has_focus() {
         ui.painter().rect_stroke(rect.expand(2.0), 4.0, theme::focus_ring_stroke(ui), StrokeKind::Middle);
     }

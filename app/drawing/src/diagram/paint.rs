@@ -3,7 +3,7 @@
 use std::f32::consts::FRAC_PI_2;
 use std::sync::Arc;
 
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::epaint::TextShape;
 use eframe::egui::{Color32, Galley, Pos2, Rect, Shape, Stroke, StrokeKind, Ui, Vec2, vec2};
 use run::Playback;
@@ -108,7 +108,9 @@ impl Picture<'_> {
             return 1.0;
         }
         let view = self.playback.view();
-        let Some(flight) = view.flights.iter().find(|flight| flight.id == arrow.message) else { return 0.9 };
+        let Some(flight) = view.in_flight.iter().find(|flight| flight.id == arrow.message) else {
+            return 0.9;
+        };
         let share = view.moment.at.since(flight.sent).seconds()
             / flight.arrives.since(flight.sent).seconds().max(1e-9);
         0.15 + 0.75 * share.min(1.0) as f32
@@ -120,7 +122,7 @@ impl Picture<'_> {
         let length = geometry.flow.along(geometry.size);
         let sides = [
             (&cone.future, self.palette().candidate, length, -7.0),
-            (&cone.past, self.palette().act, 0.0, 7.0),
+            (&cone.past, self.palette().accent, 0.0, 7.0),
         ];
         for (columns, colour, edge, overhang) in sides {
             let fill = self.wash(colour, if self.palette().dark { 30 } else { 24 });
@@ -262,7 +264,7 @@ impl Picture<'_> {
             let is_faded = emphasis == Emphasis::Faded && !is_bold;
 
             let colour = match arrow.tint {
-                _ if is_picked => palette.act,
+                _ if is_picked => palette.accent,
                 Tint::Plain if emphasis == Emphasis::Marked => palette.text,
                 tint => self.colour(tint),
             };
@@ -340,7 +342,7 @@ impl Picture<'_> {
                 continue;
             }
             if ringed.contains(&Some(point.event)) {
-                painter.circle_filled(position, 11.0, palette.act.gamma_multiply(0.35));
+                painter.circle_filled(position, 11.0, palette.accent.gamma_multiply(0.35));
             }
 
             // Two events may share a dot.
@@ -354,7 +356,7 @@ impl Picture<'_> {
     }
 
     /// Paints the labels that are wholly in view.
-    pub fn labels(&self, actions: &mut Vec<UiAction>) {
+    pub fn labels(&self, actions: &mut Vec<Action>) {
         let visible = self.ui.clip_rect().expand(0.5);
         let is_visible = |label: &&Label| visible.contains_rect(label.rect.translate(self.offset));
         for label in self.layout.labels.iter().filter(is_visible) {
@@ -379,7 +381,7 @@ impl Picture<'_> {
         }
     }
 
-    fn label(&self, index: usize, label: &Label, actions: &mut Vec<UiAction>) {
+    fn label(&self, index: usize, label: &Label, actions: &mut Vec<Action>) {
         let painter = self.ui.painter();
         let palette = self.palette();
         let rect = label.rect.translate(self.offset);
@@ -417,7 +419,7 @@ impl Picture<'_> {
             }
             let centre = label.badge_rect().center() + self.offset;
             if marks::badge(self.ui, centre, mark, index).clicked() {
-                actions.extend(mark.moment.map(UiAction::Seek));
+                actions.extend(mark.moment.map(Action::Seek));
             }
             if label.tint == Tint::Plain || self.is_lit(position) {
                 colour = marks::colour(self.ui, mark.index);
@@ -453,6 +455,6 @@ impl Picture<'_> {
         let later = flow.rect([playhead, flow.along(geometry.size)], [0.0, breadth]).translate(self.offset);
         self.ui.painter().rect_filled(later, 0.0, self.palette().canvas.gamma_multiply(0.55));
         let line = [self.pos(playhead, 0.0), self.pos(playhead, breadth)];
-        self.ui.painter().line_segment(line, Stroke::new(1.5, self.palette().act));
+        self.ui.painter().line_segment(line, Stroke::new(1.5, self.palette().accent));
     }
 }

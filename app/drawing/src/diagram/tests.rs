@@ -1,6 +1,6 @@
 //! Tests of the message diagram's layout, and of using it with the pointer and the keyboard.
 
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{Key, Pos2, Rect, Vec2, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
@@ -183,7 +183,7 @@ fn stage() -> Harness<'static, Stage> {
             }
             let rect = ui.max_rect();
             for action in stage.view.show(ui, rect, &stage.playback, &lock_lanes(), &[], &stage.selection) {
-                if let UiAction::Select(selection) = action {
+                if let Action::Select(selection) = action {
                     stage.selection = selection;
                 }
             }

@@ -159,7 +159,7 @@ impl<'a> ChartPainter<'a> {
 
     /// Draws a row's name with its right edge at `at`, truncated to `max_width`. Returns its rectangle.
     pub fn draw_row_label(&mut self, at: Pos2, name: &str, selected: bool, max_width: f32) -> Rect {
-        let colour = if selected { self.palette.act } else { self.palette.soft };
+        let colour = if selected { self.palette.accent } else { self.palette.soft };
         let style =
             LabelStyle::proportional(crate::theme::TextSize::Label, crate::theme::FontWeight::Semibold);
         self.draw_truncated_text(at, Align2::RIGHT_CENTER, style, name, colour, max_width)

@@ -8,7 +8,7 @@ use std::fmt;
 
 use actions::number_format::{format_number, format_with_unit};
 use actions::within::Within;
-use actions::{AppPage, CHARTS_TAB_ID, UiAction};
+use actions::{Action, AppPage, CHARTS_TAB_ID};
 use eframe::egui::{
     Align, Align2, CornerRadius, EventFilter, Key, Layout, PointerButton, Popup, PopupCloseBehavior, Pos2,
     Rangef, Rect, Response, Role, ScrollArea, Sense, Shape, Stroke, StrokeKind, Ui, UiBuilder, WidgetInfo,
@@ -279,7 +279,7 @@ impl TimeSeriesPanel {
         ui: &mut Ui,
         timeline: &mut Timeline,
         inputs: TimeSeriesInputs<'_>,
-    ) -> Vec<UiAction> {
+    ) -> Vec<Action> {
         let (rect, response) = ui.allocate_exact_size(ui.available_size(), Sense::click_and_drag());
         let mut actions = Vec::new();
         if !ui.is_rect_visible(rect) {
@@ -324,7 +324,7 @@ impl TimeSeriesPanel {
         }
         self.scroll_offset = self.scroll_offset.within(0.0, max_scroll);
         let time_axis = timeline.time_axis_for_chart(ui, &inputs.time, rect, &response, max_scroll <= 0.0);
-        let story_end = inputs.time.story.end;
+        let story_end = inputs.time.timeline.end;
         let until = if inputs.time.future { story_end } else { story_end.min(inputs.time.moment.at) };
         let palette = theme::palette(ui);
         let viewport = SharedPlotContext {
@@ -625,12 +625,12 @@ fn handle_seek_input(
     inputs: &TimeSeriesInputs<'_>,
     response: &Response,
     axis: &TimeAxis<'_>,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let moment = inputs.time.moment.at;
     response.widget_info(|| WidgetInfo::slider(true, moment.seconds(), "Charts, current time"));
-    let end = inputs.time.whole.max(inputs.time.story.end);
-    let seek = |to: Time| UiAction::Seek(RunPosition::end_of(to.min(end)));
+    let end = inputs.time.whole.max(inputs.time.timeline.end);
+    let seek = |to: Time| Action::Seek(RunPosition::end_of(to.min(end)));
     let pressed = response.clicked() || response.dragged_by(PointerButton::Primary);
     if let Some(at) = response.interact_pointer_pos().filter(|_| pressed) {
         let to = axis.x_to_time(at.x.within(axis.across.min, axis.across.max)).min(end);
@@ -658,7 +658,7 @@ fn handle_seek_input(
 
 /// Shows the two links at the right end of the panel's header. One opens a menu for choosing the charts. The other opens the
 /// figures page, which plots results aggregated over many runs.
-fn show_header_links(ui: &mut Ui, header: Rect, inputs: &TimeSeriesInputs<'_>, actions: &mut Vec<UiAction>) {
+fn show_header_links(ui: &mut Ui, header: Rect, inputs: &TimeSeriesInputs<'_>, actions: &mut Vec<Action>) {
     let rect = header.with_max_x(header.right() - HEADER_RIGHT_MARGIN);
     let layout = Layout::right_to_left(Align::Center);
     let mut ui = ui.new_child(UiBuilder::new().id_salt("figures head").max_rect(rect).layout(layout));
@@ -670,7 +670,7 @@ fn show_header_links(ui: &mut Ui, header: Rect, inputs: &TimeSeriesInputs<'_>, a
             for plot in plot::available_plots(inputs.playback.lab(), inputs.playback.trace()) {
                 let on = inputs.chosen.contains(&plot.id);
                 if widgets::checkbox_row(ui, on, &plot.title).on_hover_text(&plot.doc).clicked() {
-                    actions.push(UiAction::TogglePlot(plot.id));
+                    actions.push(Action::TogglePlot(plot.id));
                 }
             }
         });
@@ -680,7 +680,7 @@ fn show_header_links(ui: &mut Ui, header: Rect, inputs: &TimeSeriesInputs<'_>, a
     if widgets::with_tooltip(many, "Reproduce reference figures, or chart a measure over many runs", "")
         .clicked()
     {
-        actions.push(UiAction::Open(Some(AppPage::Figures)));
+        actions.push(Action::Open(Some(AppPage::Figures)));
     }
 }
 

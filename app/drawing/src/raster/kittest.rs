@@ -32,7 +32,7 @@ impl egui_kittest::TestRenderer for SoftwareRenderer {
         let points = context.viewport_rect().size();
         let size = [points.x, points.y].map(|side| (side * pixels_per_point).round() as usize);
         let primitives = context.tessellate(output.shapes.clone(), pixels_per_point);
-        let background: Color32 = palette_of(context).ground;
+        let background: Color32 = palette_of(context).background;
         Ok(to_rgba_image(&self.draw_frame(&primitives, size, pixels_per_point, background)))
     }
 }

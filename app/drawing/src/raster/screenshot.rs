@@ -51,7 +51,7 @@ pub fn take_screenshot(options: ScreenshotOptions, mut app: impl FnMut(&mut Ui))
     let primitives = context.tessellate(shapes, pixels_per_point);
     let size =
         [options.size.x, options.size.y].map(|points| (points * pixels_per_point).round().max(1.0) as usize);
-    let background: Color32 = Palette::for_theme(options.theme == Theme::Dark).ground;
+    let background: Color32 = Palette::for_theme(options.theme == Theme::Dark).background;
     renderer.update_textures_and_draw(
         &mut output.textures_delta,
         &primitives,
@@ -67,7 +67,7 @@ pub fn take_svg(
     alternative: &TextAlternative,
     app: impl FnMut(&mut Ui),
 ) -> String {
-    let background = Palette::for_theme(options.theme == Theme::Dark).ground;
+    let background = Palette::for_theme(options.theme == Theme::Dark).background;
     svg::document(&lay_out(options, app), options.size, background, alternative)
 }
 

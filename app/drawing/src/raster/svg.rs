@@ -346,7 +346,7 @@ mod tests {
         let painter = ui.painter();
         let stroke = Stroke::new(4.0, palette.broken);
         let square = |x, y| Rect::from_min_size(pos2(x, y), vec2(50.0, 40.0));
-        painter.rect(square(10.0, 10.0), 8, palette.act.gamma_multiply(0.5), stroke, StrokeKind::Outside);
+        painter.rect(square(10.0, 10.0), 8, palette.accent.gamma_multiply(0.5), stroke, StrokeKind::Outside);
         painter.rect_filled(
             square(80.0, 10.0),
             CornerRadius { nw: 20, ..CornerRadius::ZERO },
@@ -355,7 +355,7 @@ mod tests {
         painter.circle(pos2(180.0, 30.0), 18.0, palette.text, stroke);
         painter.line_segment([pos2(10.0, 70.0), pos2(230.0, 90.0)], stroke);
         let corners = vec![pos2(10.0, 100.0), pos2(60.0, 110.0), pos2(20.0, 150.0)];
-        painter.add(Shape::convex_polygon(corners, palette.act, Stroke::NONE));
+        painter.add(Shape::convex_polygon(corners, palette.accent, Stroke::NONE));
         painter.with_clip_rect(square(80.0, 100.0)).circle_filled(pos2(80.0, 100.0), 35.0, palette.text);
         let mut mesh = Mesh::default();
         mesh.add_colored_rect(square(150.0, 100.0), palette.leader);

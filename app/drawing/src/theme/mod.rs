@@ -128,7 +128,7 @@ pub fn divider_stroke(ui: &Ui) -> Stroke {
 
 /// The stroke for the ring around the focused or selected element.
 pub fn focus_ring_stroke(ui: &Ui) -> Stroke {
-    Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette(ui).act)
+    Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette(ui).accent)
 }
 
 /// The frame of a side panel.
@@ -197,12 +197,12 @@ fn visuals_from_palette(palette: &Palette) -> Visuals {
         weak_text_color: Some(palette.soft),
         widgets: widget_visuals(palette),
         selection: Selection {
-            bg_fill: blend_colours(palette.raised, palette.act, 90),
-            stroke: Stroke::new(spacing::LINE_WIDTH, palette.act),
+            bg_fill: blend_colours(palette.raised, palette.accent, 90),
+            stroke: Stroke::new(spacing::LINE_WIDTH, palette.accent),
         },
-        hyperlink_color: palette.act,
+        hyperlink_color: palette.accent,
         faint_bg_color: blend_colours(palette.panel, palette.raised, 128),
-        extreme_bg_color: palette.ground,
+        extreme_bg_color: palette.background,
         text_edit_bg_color: Some(palette.raised),
         code_bg_color: palette.raised,
         warn_fg_color: palette.text,
@@ -239,7 +239,7 @@ fn widget_visuals(palette: &Palette) -> Widgets {
         hovered: state(palette.hovered_colour(rest), Stroke::NONE, palette.text),
         active: state(
             palette.pressed_colour(rest),
-            Stroke::new(spacing::LINE_WIDTH, palette.act),
+            Stroke::new(spacing::LINE_WIDTH, palette.accent),
             palette.text,
         ),
         open: state(palette.pressed_colour(rest), hairline, palette.text),

@@ -13,7 +13,7 @@ pub struct Palette {
     /// Whether this is the dark theme.
     pub dark: bool,
     /// The window's background.
-    pub ground: Color32,
+    pub background: Color32,
     /// The background colour of the cluster diagram, the lab views below it and the timeline.
     pub canvas: Color32,
     /// The background of the top bar, the lesson and the inspector.
@@ -31,9 +31,9 @@ pub struct Palette {
     /// The colour of network links between nodes, and of other meaningful lines that have no status to show.
     pub link: Color32,
     /// The accent colour, for anything actionable or selected.
-    pub act: Color32,
+    pub accent: Color32,
     /// The colour of text on an accent-coloured ([`Palette::act`]) background.
-    pub on_act: Color32,
+    pub on_accent: Color32,
     /// The colour of a leader, coordinator or primary.
     pub leader: Color32,
     /// The colour of text on a background of [`Palette::leader`].
@@ -47,11 +47,11 @@ pub struct Palette {
     /// The colour of a guarantee that holds. It is used only for verdicts.
     pub holds: Color32,
     /// The background colour behind text in [`Palette::holds`].
-    pub holds_ground: Color32,
+    pub holds_background: Color32,
     /// The colour of a guarantee that is violated. It is used only for verdicts.
     pub broken: Color32,
     /// The background colour behind text in [`Palette::broken`].
-    pub broken_ground: Color32,
+    pub broken_background: Color32,
     /// The fill colours for term and version numbers, which cycle through this array. The number is always shown as well.
     pub terms: [Color32; 5],
     /// The colour of text drawn on one of the [`Palette::terms`] fills.
@@ -82,7 +82,7 @@ const fn colour_from_hex(rgb: u32) -> Color32 {
 /// The colours of the dark theme.
 pub const DARK_PALETTE: Palette = Palette {
     dark: true,
-    ground: colour_from_hex(0x0F1419),
+    background: colour_from_hex(0x0F1419),
     canvas: colour_from_hex(0x12181F),
     panel: colour_from_hex(0x171E26),
     raised: colour_from_hex(0x1F2832),
@@ -91,17 +91,17 @@ pub const DARK_PALETTE: Palette = Palette {
     soft: colour_from_hex(0xA3B0BF),
     faint: colour_from_hex(0x8493A4),
     link: colour_from_hex(0x5E7083),
-    act: colour_from_hex(0x5EB1FF),
-    on_act: colour_from_hex(0x0F1419),
+    accent: colour_from_hex(0x5EB1FF),
+    on_accent: colour_from_hex(0x0F1419),
     leader: colour_from_hex(0xF5B83D),
     on_leader: colour_from_hex(0x0F1419),
     candidate: colour_from_hex(0xC39BFF),
     follower: colour_from_hex(0x8EA3BC),
     down: colour_from_hex(0x7A8794),
     holds: colour_from_hex(0x3FCFA4),
-    holds_ground: colour_from_hex(0x12322C),
+    holds_background: colour_from_hex(0x12322C),
     broken: colour_from_hex(0xFF6B62),
-    broken_ground: colour_from_hex(0x3A1D1E),
+    broken_background: colour_from_hex(0x3A1D1E),
     terms: [
         colour_from_hex(0x8FA3B8),
         colour_from_hex(0x7DB9EE),
@@ -123,7 +123,7 @@ pub const DARK_PALETTE: Palette = Palette {
 /// The colours of the light theme.
 pub const LIGHT_PALETTE: Palette = Palette {
     dark: false,
-    ground: colour_from_hex(0xF3F5F8),
+    background: colour_from_hex(0xF3F5F8),
     canvas: colour_from_hex(0xFBFCFD),
     panel: colour_from_hex(0xFFFFFF),
     raised: colour_from_hex(0xEEF2F6),
@@ -133,17 +133,17 @@ pub const LIGHT_PALETTE: Palette = Palette {
     faint: colour_from_hex(0x5F6C78),
     // Slightly darker than looks best, because a link is a meaningful line and needs the contrast.
     link: colour_from_hex(0x7F90A0),
-    act: colour_from_hex(0x0B6BCB),
-    on_act: colour_from_hex(0xFFFFFF),
+    accent: colour_from_hex(0x0B6BCB),
+    on_accent: colour_from_hex(0xFFFFFF),
     leader: colour_from_hex(0x946200),
     on_leader: colour_from_hex(0xFFFFFF),
     candidate: colour_from_hex(0x7A45C9),
     follower: colour_from_hex(0x56687C),
     down: colour_from_hex(0x6A7682),
     holds: colour_from_hex(0x0A765B),
-    holds_ground: colour_from_hex(0xE2F5EF),
+    holds_background: colour_from_hex(0xE2F5EF),
     broken: colour_from_hex(0xC9302C),
-    broken_ground: colour_from_hex(0xFCE8E7),
+    broken_background: colour_from_hex(0xFCE8E7),
     terms: [
         colour_from_hex(0xA9BACB),
         colour_from_hex(0x7FBBEA),
@@ -201,8 +201,8 @@ impl Palette {
     /// The background colour for a verdict.
     pub const fn verdict_background(&self, verdict: Verdict) -> Color32 {
         match verdict {
-            Verdict::Holds => self.holds_ground,
-            Verdict::Violated => self.broken_ground,
+            Verdict::Holds => self.holds_background,
+            Verdict::Violated => self.broken_background,
             Verdict::Undecided | Verdict::NotGuaranteed => self.raised,
         }
     }
@@ -246,7 +246,7 @@ impl Palette {
 
     /// The colour of the part of the playback slider that lies before the current position.
     pub const fn scrubber_elapsed_colour(&self) -> Color32 {
-        blend_colours(self.canvas, self.act, 90)
+        blend_colours(self.canvas, self.accent, 90)
     }
 
     /// The translucent overlay that dims the window behind a dialog.
@@ -307,17 +307,17 @@ mod tests {
     fn text_stands_out() {
         for p in [&DARK_PALETTE, &LIGHT_PALETTE] {
             let mut pairs = vec![
-                ("on act", p.on_act, p.act),
+                ("on act", p.on_accent, p.accent),
                 ("on leader", p.on_leader, p.leader),
-                ("holds", p.holds, p.holds_ground),
-                ("broken", p.broken, p.broken_ground),
+                ("holds", p.holds, p.holds_background),
+                ("broken", p.broken, p.broken_background),
             ];
-            for ground in [p.ground, p.canvas, p.panel, p.raised] {
+            for ground in [p.background, p.canvas, p.panel, p.raised] {
                 pairs.extend([
                     ("text", p.text, ground),
                     ("soft", p.soft, ground),
                     ("faint", p.faint, ground),
-                    ("act", p.act, ground),
+                    ("act", p.accent, ground),
                     ("holds", p.holds, ground),
                     ("broken", p.broken, ground),
                 ]);
@@ -337,7 +337,7 @@ mod tests {
                 pairs.push(("hovered", p.text, p.hovered_colour(rest)));
                 pairs.push(("pressed", p.text, p.pressed_colour(rest)));
             }
-            pairs.push(("on act, hovered", p.on_act, p.hovered_colour(p.act)));
+            pairs.push(("on act, hovered", p.on_accent, p.hovered_colour(p.accent)));
             assert_eq!(low_contrast_pairs(4.5, &pairs), Vec::<String>::new(), "dark: {}", p.dark);
         }
     }
@@ -346,8 +346,8 @@ mod tests {
     fn lines_that_mean_something_stand_out() {
         for p in [&DARK_PALETTE, &LIGHT_PALETTE] {
             let mut pairs = vec![];
-            for ground in [p.ground, p.canvas, p.panel] {
-                pairs.extend([("link", p.link, ground), ("act", p.act, ground)]);
+            for ground in [p.background, p.canvas, p.panel] {
+                pairs.extend([("link", p.link, ground), ("act", p.accent, ground)]);
                 for role in [NodeRole::Leader, NodeRole::Candidate, NodeRole::Follower, NodeRole::Down] {
                     pairs.push(("role", p.role_colour(role), ground));
                 }
@@ -376,7 +376,7 @@ mod tests {
 
     #[test]
     fn mixing_meets_both_ends() {
-        assert_eq!(blend_colours(DARK_PALETTE.act, DARK_PALETTE.text, 0), DARK_PALETTE.act);
-        assert_eq!(blend_colours(DARK_PALETTE.act, DARK_PALETTE.text, 256), DARK_PALETTE.text);
+        assert_eq!(blend_colours(DARK_PALETTE.accent, DARK_PALETTE.text, 0), DARK_PALETTE.accent);
+        assert_eq!(blend_colours(DARK_PALETTE.accent, DARK_PALETTE.text, 256), DARK_PALETTE.text);
     }
 }

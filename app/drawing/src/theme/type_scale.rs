@@ -170,7 +170,7 @@ pub fn mono_text(text: impl Into<String>) -> RichText {
 
 /// Styles text in semibold and the accent colour, for a lead-in word such as "Predict".
 pub fn accent_text(ui: &Ui, text: impl Into<String>) -> RichText {
-    RichText::new(text).font(text_font(TextSize::Body, FontWeight::Semibold)).color(palette(ui).act)
+    RichText::new(text).font(text_font(TextSize::Body, FontWeight::Semibold)).color(palette(ui).accent)
 }
 
 pub(super) fn install_text_styles(style: &mut Style) {

@@ -258,10 +258,10 @@ impl TimelineViewport<'_> {
             let Some(ends) = timeline.arrow(*id).and_then(|arrow| self.arrow_endpoints(index, &arrow)) else {
                 continue;
             };
-            lines.add_segment(ends, width, self.palette.act);
+            lines.add_segment(ends, width, self.palette.accent);
             let way = ends[1] - ends[0];
             if way.length() > 4.0 {
-                lines.add_arrowhead(ends[1], way.normalized(), 7.0, width, self.palette.act);
+                lines.add_arrowhead(ends[1], way.normalized(), 7.0, width, self.palette.accent);
             }
         }
         lines.into_shape()
@@ -332,7 +332,7 @@ mod tests {
             top: 0.0,
             shown: story.end,
             palette: Palette::for_theme(true),
-            flights: &[],
+            in_flight: &[],
             future: true,
             lens: None,
         }

@@ -1,6 +1,6 @@
 //! The timeline with its lanes closed: one axis for the run so far, with its faults, its leaders and the steps of its story.
 
-use actions::UiAction;
+use actions::Action;
 use actions::within::Within;
 use eframe::egui::{Align2, Rect, Sense, Shape, Ui, pos2, vec2};
 use sim::Time;
@@ -51,7 +51,7 @@ fn merge_close_steps(markers: &[(Time, String)], x: impl Fn(Time) -> f32) -> Vec
 
 impl Timeline {
     /// Shows the closed timeline. Clicking or dragging on it seeks.
-    pub fn show_as_bar(&mut self, ui: &mut Ui, inputs: TimelineInputs<'_>, groups: &Groups) -> Vec<UiAction> {
+    pub fn show_as_bar(&mut self, ui: &mut Ui, inputs: TimelineInputs<'_>, groups: &Groups) -> Vec<Action> {
         let mut actions = Vec::new();
         let (rect, response) = ui.allocate_exact_size(ui.available_size(), Sense::click_and_drag());
         let track = Rect::from_min_max(
@@ -64,15 +64,16 @@ impl Timeline {
             self.bar_length = axis_length(known.max(playhead), axis_end_time(&inputs));
         }
         let window = VisibleRange { from: 0.0, span: self.bar_length.seconds().max(1e-3) };
-        let arrows = &inputs.story.arrows;
+        let arrows = &inputs.timeline.arrows;
         let axis = TimeAxis { across: track.x_range(), window, spacing: AxisSpacing::ByTime, arrows };
         self.visible_time_range = Some(axis.visible_time_range());
 
         self.label_cache.begin_frame(ui.ctx());
         let (palette, painter, rows) = (theme::palette(ui), ui.painter_at(rect), LaneLayout::default());
-        let TimelineInputs { flights, future, lens, .. } = inputs;
+        let TimelineInputs { in_flight: flights, future, lens, .. } = inputs;
         let (top, shown) = (track.top(), inputs.moment.at);
-        let viewport = TimelineViewport { axis, rows: &rows, top, shown, palette, flights, future, lens };
+        let viewport =
+            TimelineViewport { axis, rows: &rows, top, shown, palette, in_flight: flights, future, lens };
         let mut brush = TimelinePainter::new(&painter, &mut self.label_cache, viewport, track);
         brush.lab_display_names = self.lab_display_names;
         brush.shapes.push(Shape::rect_filled(track, 4, palette.panel));
@@ -86,7 +87,7 @@ impl Timeline {
         }
         let steps = merge_close_steps(inputs.notches, |at| axis.time_to_x(at));
         brush.paint_time_marker_lines(&steps, track.top(), track.bottom());
-        let flags = brush.paint_command_markers(&inputs.story.marks, rect.top() + FLAGS_Y, track.bottom());
+        let flags = brush.paint_command_markers(&inputs.timeline.marks, rect.top() + FLAGS_Y, track.bottom());
         match self.picture_period.take() {
             Some((from, to)) => {
                 let x = |seconds: f64| {
@@ -132,7 +133,7 @@ impl Timeline {
         self.drag_mode = DragMode::Seeking;
         self.handle_pointer(ui, &inputs, &response, &axis, None, &mut actions);
         self.handle_keys(ui, &inputs, &response, &axis, &mut actions);
-        let hits = TimelineHitAreas::of_flags(ArrowFilter::default(), &inputs.story.marks, flags);
+        let hits = TimelineHitAreas::of_flags(ArrowFilter::default(), &inputs.timeline.marks, flags);
         add_accessible_names(ui, &inputs, self.lab_display_names, &hits, &mut actions);
         actions
     }
@@ -168,7 +169,7 @@ fn paint_leaders(
     let (track, axis) = (brush.room, brush.sight.axis);
     let (mut bands, mut labels): (Vec<Rect>, _) = (Vec::new(), Vec::new());
     let row_count = groups.replicated().count().max(LEADER_ROWS);
-    for lane in inputs.story.lanes.iter().filter(|lane| lane.actor.is_node()) {
+    for lane in inputs.timeline.lanes.iter().filter(|lane| lane.actor.is_node()) {
         let own_row = groups.replicated().position(|group| group.members.contains(&lane.actor));
         let mut until = end;
         for period in lane.bands.iter().rev().filter(|it| it.from < end).take(MAX_PERIODS_PER_NODE) {

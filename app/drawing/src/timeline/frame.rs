@@ -23,7 +23,7 @@ pub(super) fn paint_timeline(
     TimelineOverlays { causal_chain, actor_kind_per_lane, milestones }: TimelineOverlays<'_>,
     previous_detail: ArrowDetailLevel,
 ) -> TimelineHitAreas {
-    let (lanes, story) = (areas.lanes_area, inputs.story);
+    let (lanes, story) = (areas.lanes_area, inputs.timeline);
     let palette = painter.sight.palette;
     let bottom = (lanes.top() + painter.sight.rows.height).min(lanes.bottom());
     let nodes_end = (painter.sight.top + painter.sight.rows.node_lanes_bottom()).within(lanes.top(), bottom);
@@ -119,12 +119,12 @@ fn paint_lane_heading_column(
     let lanes = areas.lanes_area;
     painter.with_clip(Rect::from_x_y_ranges(rect.x_range(), lanes.y_range()), |painter| {
         if actor_kinds.is_empty() {
-            painter.paint_lane_names(inputs.story, areas.lane_names_right_x, inputs.plain, |actor| {
+            painter.paint_lane_names(inputs.timeline, areas.lane_names_right_x, inputs.plain, |actor| {
                 inputs.selection.contains_actor(actor)
             });
         } else {
             painter.paint_lane_headings(
-                inputs.story,
+                inputs.timeline,
                 actor_kinds,
                 areas.lane_names_right_x,
                 inputs.selection.actors(),
@@ -147,7 +147,8 @@ fn paint_lane_heading_column(
 /// Paints an area chart of the message rate in `row`, above the lanes and behind the labels of executed commands. Returns the
 /// peak rate in messages per second.
 fn paint_message_rate_row(painter: &mut TimelinePainter<'_>, inputs: &TimelineInputs<'_>, row: Rect) -> f64 {
-    let crowd = MessageRateChart::from_timeline_data(&painter.sight, inputs.story, painter.sight.axis.across);
+    let crowd =
+        MessageRateChart::from_timeline_data(&painter.sight, inputs.timeline, painter.sight.axis.across);
     if crowd.most > 0.0 {
         let now = painter.sight.axis.time_to_x(inputs.moment.at);
         painter.shapes.push(crowd.to_area_chart_shape(

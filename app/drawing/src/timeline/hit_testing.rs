@@ -1,6 +1,6 @@
 //! Hit testing, tooltips and accessible names for the timeline.
 
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{self, Pos2, Rect, Role, Sense, Ui, WidgetInfo};
 use sim::command::moves::ModeCommand;
 use sim::kit::capitalized;
@@ -113,10 +113,10 @@ pub(super) fn add_accessible_names(
     inputs: &TimelineInputs<'_>,
     names: DisplayNames,
     hits: &TimelineHitAreas,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     for (rect, id) in hits.operation_rects.iter().rev().take(MAX_ACCESSIBLE_ITEMS) {
-        let Some(operation) = find_operation(inputs.story, *id) else { continue };
+        let Some(operation) = find_operation(inputs.timeline, *id) else { continue };
         let response = ui.interact(*rect, ui.scope_id().with(("operation", id)), Sense::hover());
         let selected = *inputs.selection == Selection::Operation(*id);
         response.widget_info(|| {
@@ -127,11 +127,11 @@ pub(super) fn add_accessible_names(
         });
         ui.ctx().accesskit_node_builder(response.id, |node| node.add_action(egui::accesskit::Action::Click));
         if ui.input(|input| input.has_accesskit_action_request(response.id, egui::accesskit::Action::Click)) {
-            actions.push(UiAction::Select(Selection::Operation(*id)));
+            actions.push(Action::Select(Selection::Operation(*id)));
         }
     }
     for (rect, index) in hits.executed_command_flag_rects.iter().rev().take(MAX_ACCESSIBLE_ITEMS) {
-        let Some(mark) = inputs.story.marks.get(*index) else { continue };
+        let Some(mark) = inputs.timeline.marks.get(*index) else { continue };
         let response = ui.interact(*rect, ui.scope_id().with(("mark", index)), Sense::CLICK);
         response.widget_info(|| {
             WidgetInfo::labeled(
@@ -141,10 +141,10 @@ pub(super) fn add_accessible_names(
             )
         });
         if response.clicked() {
-            actions.push(UiAction::ShowEvent(mark.event));
-            actions.push(UiAction::OpenWhy(mark.event));
+            actions.push(Action::ShowEvent(mark.event));
+            actions.push(Action::OpenWhy(mark.event));
         }
-        response.on_hover_ui(|ui| show_command_tooltip(ui, names, inputs.story, mark));
+        response.on_hover_ui(|ui| show_command_tooltip(ui, names, inputs.timeline, mark));
     }
 }
 
@@ -208,7 +208,7 @@ pub(super) fn tooltip_heading_and_body(
     names: DisplayNames,
     target: HoverTarget,
 ) -> Option<(String, String)> {
-    let story = inputs.story;
+    let story = inputs.timeline;
     match target {
         HoverTarget::Message(id) => {
             let arrow = story.arrow(id)?;

@@ -1,7 +1,7 @@
 //! Pointer and keyboard input on the timeline: selecting, seeking, scrubbing and the context menu.
 
 use actions::within::Within;
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{
     self, CursorIcon, EventFilter, Key, PointerButton, Response, Sense, Ui, WidgetInfo, vec2,
 };
@@ -27,28 +27,28 @@ impl Timeline {
         response: &Response,
         axis: &TimeAxis<'_>,
         hovered: Option<HoverTarget>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let at = response.interact_pointer_pos();
         if response.clicked() && at.is_some() {
             let action = match hovered {
-                Some(HoverTarget::Operation(id)) => Some(UiAction::Select(Selection::Operation(id))),
-                Some(HoverTarget::Message(id)) => Some(UiAction::Select(Selection::Message(id))),
+                Some(HoverTarget::Operation(id)) => Some(Action::Select(Selection::Operation(id))),
+                Some(HoverTarget::Message(id)) => Some(Action::Select(Selection::Message(id))),
                 Some(HoverTarget::CommandMarker(index)) => {
-                    inputs.story.marks.get(index).map(|mark| UiAction::ShowEvent(mark.event))
+                    inputs.timeline.marks.get(index).map(|mark| Action::ShowEvent(mark.event))
                 }
-                Some(HoverTarget::StateTransition(event)) => Some(UiAction::ShowEvent(event)),
+                Some(HoverTarget::StateTransition(event)) => Some(Action::ShowEvent(event)),
                 Some(HoverTarget::ActorStateAtTime(..)) | None => None,
             };
             // Clicking a single event also opens its explanation, which highlights its causes.
             let asked = match hovered {
                 Some(HoverTarget::CommandMarker(index)) => {
-                    inputs.story.marks.get(index).map(|mark| mark.event)
+                    inputs.timeline.marks.get(index).map(|mark| mark.event)
                 }
                 Some(HoverTarget::StateTransition(event)) => Some(event),
                 _ => None,
             };
-            actions.extend(asked.map(UiAction::OpenWhy));
+            actions.extend(asked.map(Action::OpenWhy));
             match (action, at) {
                 (Some(action), _) => actions.push(action),
                 (None, Some(at)) => self.move_playhead(axis.x_to_time(at.x), inputs, actions),
@@ -71,13 +71,13 @@ impl Timeline {
     }
 
     /// Moves the playhead to `time` by requesting a seek.
-    fn move_playhead(&mut self, time: Time, inputs: &TimelineInputs<'_>, actions: &mut Vec<UiAction>) {
+    fn move_playhead(&mut self, time: Time, inputs: &TimelineInputs<'_>, actions: &mut Vec<Action>) {
         let time = time.min(axis_end_time(inputs));
         // The scrubber can move the playhead out of view, in which case the window follows it.
         let in_sight = self.visible_time_range.is_some_and(|(first, last)| (first..=last).contains(&time));
         self.user_placed_playhead_time = in_sight.then_some(time);
         if time != inputs.going_to.unwrap_or(inputs.moment.at) {
-            actions.push(UiAction::Seek(RunPosition::end_of(time)));
+            actions.push(Action::Seek(RunPosition::end_of(time)));
         }
     }
 
@@ -87,7 +87,7 @@ impl Timeline {
         inputs: &TimelineInputs<'_>,
         response: &Response,
         axis: &TimeAxis<'_>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let seconds = inputs.moment.at.seconds();
         response.widget_info(|| WidgetInfo::slider(true, seconds, "Timeline, current time"));
@@ -104,12 +104,12 @@ impl Timeline {
                 (Key::ArrowLeft, axis.axis_position_to_time(now - step)),
                 (Key::ArrowRight, axis.axis_position_to_time(now + step)),
                 (Key::Home, Time::ZERO),
-                (Key::End, inputs.story.end),
+                (Key::End, inputs.timeline.end),
             ];
             moves.into_iter().find(|(key, _)| pressed(*key)).map(|(_, time)| time)
         });
         if let Some(to) = to {
-            actions.push(UiAction::Seek(RunPosition::end_of(to.min(axis_end_time(inputs)))));
+            actions.push(Action::Seek(RunPosition::end_of(to.min(axis_end_time(inputs)))));
         }
         let painter = ui.painter_at(response.rect);
         painter.rect_stroke(
@@ -126,13 +126,13 @@ impl Timeline {
         inputs: &TimelineInputs<'_>,
         areas: TimelineAreas,
         axis: &TimeAxis<'_>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let scrubber = RunScrubber {
             rail: areas.scrubber_track,
             whole: axis_end_time(inputs),
             known: latest_time_to_draw(inputs),
-            story: inputs.story,
+            timeline: inputs.timeline,
             shown: inputs.moment.at,
             marker: inputs.going_to.unwrap_or(inputs.moment.at),
             window: axis.visible_time_range(),
@@ -164,7 +164,7 @@ impl Timeline {
             });
             let arrows = EventFilter { horizontal_arrows: true, ..EventFilter::default() };
             ui.memory_mut(|memory| memory.set_focus_lock_filter(response.id, arrows));
-            actions.extend(to.map(|to| UiAction::Seek(RunPosition::end_of(to))));
+            actions.extend(to.map(|to| Action::Seek(RunPosition::end_of(to))));
         }
         let mut shapes = Vec::new();
         scrubber.paint(&mut shapes, theme::palette(ui), response.has_focus());

@@ -77,7 +77,12 @@ impl Timeline {
     /// that are selected, or that the timeline keeps in view (`auto_fit_target`), are left out.
     pub(super) fn nodes_with_collapsible_lanes(&self, inputs: &TimelineInputs<'_>) -> Vec<ActorId> {
         let nodes = || {
-            inputs.story.lanes.iter().zip(&self.actor_kind_per_lane).filter(|(lane, _)| lane.actor.is_node())
+            inputs
+                .timeline
+                .lanes
+                .iter()
+                .zip(&self.actor_kind_per_lane)
+                .filter(|(lane, _)| lane.actor.is_node())
         };
         let count = |part: &ActorKind| nodes().filter(|(_, other)| other.icon == part.icon).count();
         let tier = nodes().map(|(_, part)| part).find(|part| count(part) >= MIN_NODES_TO_COLLAPSE_LANES);
@@ -132,7 +137,7 @@ impl TimelinePainter<'_> {
                 continue;
             }
             let name = if folded > 0 { format!("×{folded}") } else { lane.name.to_string() };
-            let colour = if selected.contains(&lane.actor) { palette.act } else { palette.soft };
+            let colour = if selected.contains(&lane.actor) { palette.accent } else { palette.soft };
             let style = LabelStyle::proportional(TextSize::Small, FontWeight::Semibold);
             let mut rect =
                 self.paint_text(pos2(right_x + 5.0, y), Align2::RIGHT_CENTER, style, &name, colour);

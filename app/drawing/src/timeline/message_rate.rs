@@ -100,7 +100,7 @@ mod tests {
                 top: 0.0,
                 shown: Time::millis(5_000),
                 palette: Palette::for_theme(true),
-                flights: &[],
+                in_flight: &[],
                 future: true,
                 lens: None,
             };

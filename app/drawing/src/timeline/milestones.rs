@@ -3,7 +3,7 @@
 //! A fact is marked only while its kind is rare in the visible part of the run, so routine facts never crowd out the rest.
 //! Facts that a lane already shows are left out: a change of role, a crash, or a client's response.
 
-use actions::UiAction;
+use actions::Action;
 use actions::causal_filter::CausalVisibility;
 use eframe::egui::{Align2, CornerRadius, Rect, Role, Sense, Shape, Stroke, Ui, WidgetInfo, pos2, vec2};
 use run::Playback;
@@ -178,7 +178,7 @@ pub(super) fn add_milestone_buttons(
     ui: &Ui,
     playback: &Playback,
     diamonds: &[(Rect, usize)],
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     for (rect, index) in diamonds {
         let Some(fact) = playback.trace().facts.get(*index) else { continue };
@@ -192,7 +192,7 @@ pub(super) fn add_milestone_buttons(
         let response = ui.interact(rect.expand(2.0), ui.scope_id().with(("fact", index)), Sense::CLICK);
         response.widget_info(|| WidgetInfo::labeled(Role::Button, true, text()));
         if response.clicked() {
-            actions.extend([UiAction::ShowEvent(fact.event), UiAction::OpenWhy(fact.event)]);
+            actions.extend([Action::ShowEvent(fact.event), Action::OpenWhy(fact.event)]);
         }
         if response.hovered() {
             response.on_hover_text(text());

@@ -45,7 +45,7 @@ mod zoom;
 use actions::TimelineAutoFitTarget;
 use actions::causal_filter::CausalFilter;
 use actions::within::Within;
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{Pos2, Rect, Response, Sense, Ui, pos2};
 use run::Playback;
 use sim::lab::roster::ActorKind;
@@ -69,7 +69,7 @@ use viewport::TimelineViewport;
 #[derive(Clone, Copy)]
 pub struct TimelineInputs<'a> {
     /// The run's history as far as it has been simulated, which may be beyond the playhead.
-    pub story: &'a TimelineData,
+    pub timeline: &'a TimelineData,
     /// The current position in the run, which the playhead marks.
     pub moment: RunPosition,
     /// The target of a seek that is still in progress. The playhead is drawn there in the meantime.
@@ -77,7 +77,7 @@ pub struct TimelineInputs<'a> {
     /// The planned length of the run, which is the scrubber's right end.
     pub whole: Time,
     /// The messages in flight at the current moment.
-    pub flights: &'a [InFlightMessageView],
+    pub in_flight: &'a [InFlightMessageView],
     pub selection: &'a Selection,
     /// The operations in the counterexample of a violated guarantee. They are drawn in red.
     pub proof: &'a [OperationId],
@@ -109,11 +109,11 @@ impl<'a> TimelineInputs<'a> {
         selection: &'a Selection,
     ) -> Self {
         Self {
-            story,
+            timeline: story,
             moment,
             going_to: None,
             whole: run_length,
-            flights: &[],
+            in_flight: &[],
             selection,
             proof: &[],
             broken_at: None,
@@ -250,7 +250,8 @@ impl Timeline {
     }
 
     fn set_user_chosen_range(&mut self, window: VisibleRange, inputs: &TimelineInputs<'_>) {
-        (self.has_user_zoomed_or_panned, self.previous_frame_view) = (true, Some((window, inputs.story.end)));
+        (self.has_user_zoomed_or_panned, self.previous_frame_view) =
+            (true, Some((window, inputs.timeline.end)));
         self.previous_playhead = inputs.moment.at;
     }
 
@@ -295,11 +296,16 @@ impl Timeline {
     }
 
     fn time_axis<'a>(&self, lanes: Rect, inputs: &TimelineInputs<'a>, window: VisibleRange) -> TimeAxis<'a> {
-        TimeAxis { across: lanes.x_range(), window, spacing: self.axis_spacing, arrows: &inputs.story.arrows }
+        TimeAxis {
+            across: lanes.x_range(),
+            window,
+            spacing: self.axis_spacing,
+            arrows: &inputs.timeline.arrows,
+        }
     }
 
     /// Paints the timeline, handles input and returns the actions that the user requested.
-    pub fn show(&mut self, ui: &mut Ui, inputs: TimelineInputs<'_>) -> Vec<UiAction> {
+    pub fn show(&mut self, ui: &mut Ui, inputs: TimelineInputs<'_>) -> Vec<Action> {
         self.show_with_playback(ui, inputs, None)
     }
 
@@ -310,7 +316,7 @@ impl Timeline {
         ui: &mut Ui,
         inputs: TimelineInputs<'_>,
         playback: Option<&Playback>,
-    ) -> Vec<UiAction> {
+    ) -> Vec<Action> {
         let mut actions = Vec::new();
         let (rect, response) = ui.allocate_exact_size(ui.available_size(), Sense::click_and_drag());
         if !ui.is_rect_visible(rect) {
@@ -339,7 +345,7 @@ impl Timeline {
             top,
             shown: inputs.moment.at,
             palette,
-            flights: inputs.flights,
+            in_flight: inputs.in_flight,
             future: inputs.future,
             lens: inputs.lens,
         };
@@ -360,12 +366,12 @@ impl Timeline {
         let hovered = hover.filter(|_| response.contains_pointer()).and_then(|at| {
             hits.target_at(at).or_else(|| {
                 let found = brush.sight.nearest_message(
-                    inputs.story,
+                    inputs.timeline,
                     &hits.arrow_filter,
                     at,
                     MOUSE_TOUCH_HIT_RADII[touch],
                 );
-                found.map(HoverTarget::Message).or_else(|| state_band_at(&brush, inputs.story, at))
+                found.map(HoverTarget::Message).or_else(|| state_band_at(&brush, inputs.timeline, at))
             })
         });
         drop(brush);
@@ -397,7 +403,7 @@ impl Timeline {
     }
 
     fn update_lane_layout(&mut self, inputs: &TimelineInputs<'_>, available_height: f32) {
-        let (story, foldable) = (inputs.story, self.nodes_with_collapsible_lanes(inputs));
+        let (story, foldable) = (inputs.timeline, self.nodes_with_collapsible_lanes(inputs));
         if self.lane_layout_cache_key != (story.lanes.len(), available_height)
             || self.foldable_nodes_at_last_layout != foldable
         {
@@ -435,7 +441,7 @@ impl Timeline {
             Selection::Message(id) => Some(*id),
             Selection::Event(event) => {
                 let arrows = inputs
-                    .story
+                    .timeline
                     .arrows
                     .iter()
                     .rposition(|arrow| arrow.end_event == *event && !arrow.end.is_lost());
@@ -443,11 +449,11 @@ impl Timeline {
             }
             _ => None,
         };
-        let key = (selected, inputs.story.arrows.len());
+        let key = (selected, inputs.timeline.arrows.len());
         if self.causal_chain_cache_key != key {
             self.causal_chain_cache_key = key;
             self.causal_chain = selected
-                .map(|id| arrows::causal_chain(inputs.story, id, MAX_CAUSAL_CHAIN_LENGTH))
+                .map(|id| arrows::causal_chain(inputs.timeline, id, MAX_CAUSAL_CHAIN_LENGTH))
                 .unwrap_or_default();
         }
     }
@@ -474,11 +480,11 @@ struct TimelineOverlays<'a> {
 /// Returns the time at which the axis ends. This is the run's planned end, unless the simulation or the playhead has gone past
 /// it.
 fn axis_end_time(inputs: &TimelineInputs<'_>) -> Time {
-    inputs.whole.max(inputs.story.end).max(inputs.moment.at)
+    inputs.whole.max(inputs.timeline.end).max(inputs.moment.at)
 }
 
 /// Returns the time at which the timeline stops drawing the run. This is the end of what has been simulated or, if future events
 /// are hidden, the playhead's time if that is earlier.
 fn latest_time_to_draw(inputs: &TimelineInputs<'_>) -> Time {
-    if inputs.future { inputs.story.end } else { inputs.story.end.min(inputs.moment.at) }
+    if inputs.future { inputs.timeline.end } else { inputs.timeline.end.min(inputs.moment.at) }
 }

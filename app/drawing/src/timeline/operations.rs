@@ -166,7 +166,7 @@ impl TimelinePainter<'_> {
         let round = CornerRadius::same(4);
         let open = matches!(operation.outcome, OperationOutcome::Pending | OperationOutcome::Unknown)
             || self.is_result_not_yet_known(operation);
-        let ground = if in_counterexample { palette.broken_ground } else { palette.canvas };
+        let ground = if in_counterexample { palette.broken_background } else { palette.canvas };
         if !open {
             self.shapes.push(RectShape::new(rect, round, ground, stroke, StrokeKind::Inside).into());
         } else {
@@ -190,7 +190,7 @@ impl TimelinePainter<'_> {
             primitives::push_cross(&mut self.shapes, at, 2.5, Stroke::new(spacing::LINE_WIDTH, colour));
         }
         if selected {
-            let ring = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.act);
+            let ring = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.accent);
             self.shapes.push(Shape::rect_stroke(
                 rect.expand(3.0),
                 CornerRadius::same(6),

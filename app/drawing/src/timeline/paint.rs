@@ -106,14 +106,15 @@ impl<'a> TimelinePainter<'a> {
     }
 
     fn clone_viewport(&self) -> TimelineViewport<'a> {
-        let TimelineViewport { axis, rows, top, shown, palette, flights, future, lens } = &self.sight;
+        let TimelineViewport { axis, rows, top, shown, palette, in_flight: flights, future, lens } =
+            &self.sight;
         TimelineViewport {
             axis: *axis,
             rows,
             top: *top,
             shown: *shown,
             palette,
-            flights,
+            in_flight: flights,
             future: *future,
             lens: *lens,
         }
@@ -197,7 +198,7 @@ impl<'a> TimelinePainter<'a> {
             if !self.room.y_range().expand(6.0).contains(at.y) {
                 continue;
             }
-            let colour = if is_selected(lane.actor) { palette.act } else { palette.soft };
+            let colour = if is_selected(lane.actor) { palette.accent } else { palette.soft };
             let name = if labels_client_as_you && lane.actor.is_client() { "you" } else { &*lane.name };
             let room = right_x - self.painter.clip_rect().left();
             let fits = self.labels.cached_galley(self.painter, style, name).size().x <= room;
@@ -335,7 +336,7 @@ impl<'a> TimelinePainter<'a> {
             self.shapes.push(Shape::circle_stroke(
                 at,
                 7.0,
-                Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, self.palette().act),
+                Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, self.palette().accent),
             ));
         }
     }
@@ -560,7 +561,7 @@ impl<'a> TimelinePainter<'a> {
     /// Paints the playhead: a vertical line with a handle at the time `at`.
     pub fn paint_playhead(&mut self, at: Time, top: f32, bottom: f32) {
         let x = self.sight.axis.time_to_x(at);
-        let act = self.palette().act;
+        let act = self.palette().accent;
         if x > self.room.right() + 6.0 {
             // An arrow in the margin points to a playhead that is out of view.
             let tip = pos2(self.room.right() + 16.0, top + 11.0);
@@ -638,7 +639,7 @@ pub struct RunScrubber<'a> {
     /// The time up to which the run has been simulated and may be shown.
     pub known: Time,
     /// The run's history. Each command that was executed, such as a crash or a partition, gets a tick mark on the track.
-    pub story: &'a TimelineData,
+    pub timeline: &'a TimelineData,
     /// The current playback time. The track is filled up to it.
     pub shown: Time,
     /// The time at which the slider's handle is drawn. This is the current playback time or, during a jump to another time, the
@@ -689,7 +690,7 @@ impl RunScrubber<'_> {
             shapes.push(Shape::rect_stroke(shown, CornerRadius::same(4), stroke, StrokeKind::Middle));
         }
         let mut last = f32::MIN;
-        for mark in self.story.marks.iter().filter(|mark| mark.at <= self.known) {
+        for mark in self.timeline.marks.iter().filter(|mark| mark.at <= self.known) {
             let x = self.time_to_x(mark.at).round();
             if x - last >= 2.0 {
                 shapes.push(Shape::vline(
@@ -708,12 +709,12 @@ impl RunScrubber<'_> {
             ));
         }
         let at = pos2(self.time_to_x(self.marker), rail.center().y);
-        shapes.push(Shape::circle_filled(at, rail.height() * 0.62, palette.act));
+        shapes.push(Shape::circle_filled(at, rail.height() * 0.62, palette.accent));
         if focused {
             shapes.push(Shape::circle_stroke(
                 at,
                 rail.height() * 0.62 + 3.0,
-                Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.act),
+                Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.accent),
             ));
         }
     }
@@ -745,8 +746,8 @@ fn flag_target(command: &Command) -> Option<String> {
         side.iter().filter_map(|it| it.actor()).filter(|it| it.is_node()).count()
     };
     let actors = match command {
-        Command::Mend(partition) => return flag_target(partition.as_deref()?),
-        Command::Cut { groups, .. }
+        Command::Reconnect(partition) => return flag_target(partition.as_deref()?),
+        Command::Partition { groups, .. }
             if groups.iter().map(|side| node_count(side)).eq([1, 1])
                 || groups.iter().map(Vec::len).eq([1, 1]) =>
         {
@@ -765,17 +766,17 @@ fn flag_target(command: &Command) -> Option<String> {
         | Command::Delay { which, .. }
         | Command::Deliver(which)
         | Command::Duplicate(which)
-        | Command::Bend { which, .. } => {
+        | Command::Tamper { which, .. } => {
             let ends =
                 [&which.from, &which.to].map(|end| end.as_ref().map_or("*".to_owned(), ToString::to_string));
             return Some(ends.join("→"));
         }
-        Command::CutOneWay { from, to, .. } => {
+        Command::PartitionOneWay { from, to, .. } => {
             let sides = [from, to].map(|side| join_with(side, " "));
             return (from.len() + to.len() <= MAX_ACTORS).then(|| sides.join("→"));
         }
-        Command::Cut { groups, .. } => groups.iter().min_by_key(|group| group.len())?.clone(),
-        Command::Lie { who, .. } => vec![who.clone()],
+        Command::Partition { groups, .. } => groups.iter().min_by_key(|group| group.len())?.clone(),
+        Command::Byzantine { who, .. } => vec![who.clone()],
         _ => command.actors(),
     };
     (1..=MAX_ACTORS).contains(&actors.len()).then(|| join_with(actors, " "))

@@ -1,6 +1,6 @@
 //! Tests of the timeline: image snapshots, and pointer, touch and keyboard interaction.
 
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{ColorImage, Key, Theme, Ui, pos2, vec2};
 use egui_kittest::{Harness, kittest::Queryable};
 use sim::{OperationId, RunPosition, Time, TimelineData};
@@ -17,7 +17,7 @@ struct Desk {
     moment: RunPosition,
     whole: Time,
     selection: Selection,
-    actions: Vec<UiAction>,
+    actions: Vec<Action>,
     theme_applied: bool,
 }
 
@@ -32,8 +32,8 @@ impl Desk {
         let shown = TimelineInputs::new(&self.story, self.moment, self.whole, &self.selection);
         for action in self.timeline.show(ui, shown) {
             match &action {
-                UiAction::Seek(moment) => self.moment = *moment,
-                UiAction::Select(selection) => self.selection = selection.clone(),
+                Action::Seek(moment) => self.moment = *moment,
+                Action::Select(selection) => self.selection = selection.clone(),
                 _ => {}
             }
             self.actions.push(action);
@@ -140,7 +140,7 @@ fn operations_flags_and_messages_are_selected() {
     assert_eq!(h.state().selection, Selection::Operation(OperationId(1)));
     h.get_by_label("partition n1 | n2 n3 n4 n5 at 1.600 s").click();
     h.run();
-    let shown = h.state().actions.iter().any(|action| matches!(action, UiAction::ShowEvent(_)));
+    let shown = h.state().actions.iter().any(|action| matches!(action, Action::ShowEvent(_)));
     assert!(shown, "{:?}", h.state().actions);
     let lanes = regions(&h).lanes_area;
     let rows = super::LaneLayout::new(&h.state().story, lanes.height());
@@ -229,7 +229,7 @@ fn pictures() {
     let palette = theme::Palette::for_theme(true);
     let (_, story) = sample::desk();
     let desk = painted([703.0, 268.0], Theme::Dark, &story, |_, _| {});
-    for colour in [palette.leader, palette.candidate, palette.act, palette.follower] {
+    for colour in [palette.leader, palette.candidate, palette.accent, palette.follower] {
         assert!(desk.pixels.contains(&colour), "{colour:?}");
     }
     assert!(!desk.pixels.contains(&palette.broken));

@@ -28,7 +28,7 @@ pub struct TimelineViewport<'a> {
     pub shown: Time,
     pub palette: &'a Palette,
     /// The messages in flight, sorted by ID. They supply the expected arrival times.
-    pub flights: &'a [InFlightMessageView],
+    pub in_flight: &'a [InFlightMessageView],
     /// Whether events after the playhead are drawn. If so, they are pale.
     pub future: bool,
     /// The causal filter, if any, which highlights the events causally related to one event, or shows only what one actor knows.
@@ -88,8 +88,8 @@ impl TimelineViewport<'_> {
         }
         // Flights are sorted oldest first, so their IDs increase.
         let id = MessageId(index as u64);
-        let at = self.flights.partition_point(|flight| flight.id < id);
-        let known = self.flights.get(at).filter(|flight| flight.id == id && flight.arrives != Time::MAX);
+        let at = self.in_flight.partition_point(|flight| flight.id < id);
+        let known = self.in_flight.get(at).filter(|flight| flight.id == id && flight.arrives != Time::MAX);
         known
             .map_or(Time(arrow.sent.0.saturating_add(ASSUMED_MESSAGE_LATENCY_NANOS)), |flight| flight.arrives)
     }

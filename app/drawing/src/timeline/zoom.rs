@@ -82,7 +82,7 @@ impl Timeline {
                 (self.has_user_zoomed_or_panned, window) = (true, changed);
             }
         }
-        self.previous_frame_view = Some((window, inputs.story.end));
+        self.previous_frame_view = Some((window, inputs.timeline.end));
         window
     }
 
@@ -100,11 +100,11 @@ impl Timeline {
             unit_axis.time_to_axis_position(self.previous_playhead),
             unit_axis.time_to_axis_position(inputs.moment.at),
         );
-        let usual = VisibleRange::auto_fit(unit_axis, inputs.moment.at, inputs.story.end);
+        let usual = VisibleRange::auto_fit(unit_axis, inputs.moment.at, inputs.timeline.end);
         // A story that has become shorter is a new one, so only a range that the user chose is kept.
         let previous_range = self
             .previous_frame_view
-            .filter(|(_, end)| self.has_user_zoomed_or_panned || *end <= inputs.story.end)
+            .filter(|(_, end)| self.has_user_zoomed_or_panned || *end <= inputs.timeline.end)
             .map(|previous_range| previous_range.0);
         if previous_range.is_none() && self.previous_frame_view.is_some() {
             (self.last_auto_fit_range, self.is_range_auto_fitted) = (None, false);

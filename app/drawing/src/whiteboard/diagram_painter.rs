@@ -304,7 +304,7 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
             ItemStyle::Faint | ItemStyle::Pending | ItemStyle::PendingSeriesColour(_) | ItemStyle::Down => {
                 palette.canvas
             }
-            ItemStyle::Violation => palette.broken_ground,
+            ItemStyle::Violation => palette.broken_background,
             ItemStyle::Plain => blend_colours(colour, palette.canvas, 215),
             _ => blend_colours(colour, palette.canvas, 185),
         };

@@ -242,32 +242,32 @@ fn paint(ui: &Ui, response: &Response, look: Look, at: Pos2, zoom: f32) {
     let radius = zoom * if matches!(look, Look::Disc) { GRIP_RADIUS } else { TOKEN_OUTLINE_RADIUS };
 
     if response.hovered() || response.dragged() {
-        painter.circle_stroke(at, radius + 3.0, (6.0, palette.act.gamma_multiply(0.25)));
+        painter.circle_stroke(at, radius + 3.0, (6.0, palette.accent.gamma_multiply(0.25)));
     } else if response.has_focus() {
         painter.circle_stroke(at, radius + 3.5, theme::focus_ring_stroke(ui));
     }
 
     let (direction, base, ink) = match look {
         Look::Disc => {
-            painter.circle(at, radius, palette.act, (1.5, palette.canvas));
-            (Vec2::X, 1.6 * zoom, palette.on_act)
+            painter.circle(at, radius, palette.accent, (1.5, palette.canvas));
+            (Vec2::X, 1.6 * zoom, palette.on_accent)
         }
         Look::Outline { tangent, has_knobs: true } => {
-            painter.circle_stroke(at, radius - 1.5 * zoom, (2.5 * zoom, palette.act));
+            painter.circle_stroke(at, radius - 1.5 * zoom, (2.5 * zoom, palette.accent));
             for outwards in [tangent, -tangent] {
                 let knob = at + outwards * KNOB_DISTANCE * zoom;
-                painter.circle_filled(knob, KNOB_RADIUS * zoom, palette.act);
+                painter.circle_filled(knob, KNOB_RADIUS * zoom, palette.accent);
 
                 // At a slant, a triangle could point in any of three directions.
                 let chevron = [(-1.5, -3.8), (2.5, 0.0), (-1.5, 3.8)]
                     .map(|(ahead, aside)| knob + (outwards * ahead + outwards.rot90() * aside) * zoom);
-                painter.line(chevron.to_vec(), Stroke::new(1.8 * zoom, palette.on_act));
+                painter.line(chevron.to_vec(), Stroke::new(1.8 * zoom, palette.on_accent));
             }
             return;
         }
         Look::Outline { tangent, has_knobs: false } => {
-            painter.circle_stroke(at, radius, (2.0, palette.act));
-            (tangent, radius + 2.5, palette.act)
+            painter.circle_stroke(at, radius, (2.0, palette.accent));
+            (tangent, radius + 2.5, palette.accent)
         }
     };
     for outwards in [direction, -direction] {

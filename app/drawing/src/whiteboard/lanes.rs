@@ -249,7 +249,7 @@ fn draw_shading(
         ));
     }
 
-    let colour = pen.painter.palette.act.gamma_multiply(SHADE_OPACITY);
+    let colour = pen.painter.palette.accent.gamma_multiply(SHADE_OPACITY);
     let end = |(lane, time): (usize, Time)| Some(pos2(x_of(scale, time), placed.get(lane)?.arrows_y));
     let cut = lanes.arrows.iter().filter(|arrow| has_word(&arrow.item, "past"));
     let mut corners = Vec::from_iter(cut.flat_map(|arrow| [arrow.from, arrow.to]).filter_map(end));

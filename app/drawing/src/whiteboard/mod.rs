@@ -28,7 +28,7 @@ pub mod views;
 
 use std::borrow::Cow;
 
-use actions::{HandleDrag, OVERVIEW_TAB_ID, PictureId, Selection, UiAction};
+use actions::{Action, HandleDrag, OVERVIEW_TAB_ID, PictureId, Selection};
 use eframe::egui::{Pos2, Rect, Role, ScrollArea, Sense, Ui, UiBuilder, Vec2, WidgetInfo, vec2};
 use run::Playback;
 use sim::whiteboard::Panel;
@@ -148,7 +148,7 @@ impl OverviewTab {
         playback: &Playback,
         tabs: &[&str],
         selection: &Selection,
-    ) -> Vec<UiAction> {
+    ) -> Vec<Action> {
         let (rect, _) = ui.allocate_exact_size(ui.available_size(), Sense::hover());
         let mut actions = Vec::new();
         self.text_rects.clear();
@@ -266,7 +266,7 @@ impl OverviewTab {
         ui: &mut Ui,
         top_left: Pos2,
         (playback, selection): (&Playback, &Selection),
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         for (index, panel) in self.panels.iter_mut().enumerate() {
             self.text_rects.extend(paint_layer(ui, &mut panel.caption_layer, top_left));

@@ -1,6 +1,6 @@
 //! Shows one of a lab's panels as the figure of a scene: large, centred, and with the scene's marks on its items.
 
-use actions::{HandleDrag, Selection, UiAction};
+use actions::{Action, HandleDrag, Selection};
 use eframe::egui::{
     Align2, Rect, Role, ScrollArea, Sense, StrokeKind, Ui, UiBuilder, Vec2, WidgetInfo, vec2,
 };
@@ -74,7 +74,7 @@ impl PanelView {
         spec: &PanelSpec,
         marks: &[Mark],
         selection: &Selection,
-    ) -> Vec<UiAction> {
+    ) -> Vec<Action> {
         let mut actions = Vec::new();
         if !rect.is_positive() {
             return actions;
@@ -172,7 +172,7 @@ impl PanelView {
         }
     }
 
-    fn show_marks(&mut self, ui: &Ui, offset: Vec2, actions: &mut Vec<UiAction>) {
+    fn show_marks(&mut self, ui: &Ui, offset: Vec2, actions: &mut Vec<Action>) {
         // The outline of a row's heading reaches into the figure's margin.
         let mut outline_painter = ui.painter().clone();
         outline_painter.set_clip_rect(ui.clip_rect().expand2(vec2(OUTLINE_OVERHANG, 0.0)));
@@ -236,7 +236,7 @@ impl PanelView {
 
             placed.repeated_badges.iter().for_each(|centre| marks::paint_badge(ui, *centre + offset, mark));
             if marks::badge(ui, placed.badge + offset, mark, &self.spec.id).clicked() {
-                actions.extend(mark.moment.map(UiAction::Seek));
+                actions.extend(mark.moment.map(Action::Seek));
             }
         }
     }
@@ -251,7 +251,7 @@ mod tests {
 
     use super::*;
 
-    fn harness(size: Vec2, mark: Mark) -> Harness<'static, (PanelView, Vec<UiAction>)> {
+    fn harness(size: Vec2, mark: Mark) -> Harness<'static, (PanelView, Vec<Action>)> {
         let lab = *catalog::LABS.iter().find(|lab| lab.about().id == "paxos").unwrap();
         let mut playback = Playback::new(run::Run::new(lab));
         playback.jump_to(RunPosition::end_of(Time::millis(1_000)));
@@ -260,7 +260,7 @@ mod tests {
         let spec = PanelSpec { id: "votes".to_owned(), subjects, ..PanelSpec::default() };
 
         let mut has_theme = false;
-        let show = move |ui: &mut Ui, (view, actions): &mut (PanelView, Vec<UiAction>)| {
+        let show = move |ui: &mut Ui, (view, actions): &mut (PanelView, Vec<Action>)| {
             if !std::mem::replace(&mut has_theme, true) {
                 theme::install_theme(ui.ctx());
                 return ui.ctx().request_repaint();
@@ -305,7 +305,7 @@ mod tests {
             harness.run();
         }
         let expected =
-            [UiAction::Seek(chosen_mark().moment.unwrap()), UiAction::Select(Selection::Actor(proposer))];
+            [Action::Seek(chosen_mark().moment.unwrap()), Action::Select(Selection::Actor(proposer))];
         assert_eq!(harness.state().1, expected);
     }
 

@@ -1,6 +1,6 @@
 //! Hover and click handling for the items on a whiteboard.
 
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{
     CornerRadius, CursorIcon, Key, Popup, PopupCloseBehavior, Rect, Response, Role, Sense, StrokeKind,
     Tooltip, Ui, WidgetInfo,
@@ -34,11 +34,11 @@ pub(super) fn single_line_label(item: &DiagramItem) -> String {
 }
 
 /// Parses and validates a command. Returns the action that runs it, or the reason why it cannot run.
-fn parse_command_action(playback: &Playback, text: &str) -> Result<UiAction, String> {
+fn parse_command_action(playback: &Playback, text: &str) -> Result<Action, String> {
     let mut command = sim::command::parse_command(text).map_err(|error| error.to_string())?;
     playback.lab().names().resolve_aliases(&mut command);
     playback.validate_command(&command).map_err(|error| error.to_string())?;
-    Ok(UiAction::Do(command))
+    Ok(Action::Do(command))
 }
 
 impl WhiteboardInteraction {
@@ -51,7 +51,7 @@ impl WhiteboardInteraction {
         panel: &Response,
         item_rects: &[(Rect, DiagramItem)],
         playback: &Playback,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let item_rects =
             || item_rects.iter().map(|(rect, item)| (rect.translate(panel.rect.min.to_vec2()), item));
@@ -96,12 +96,12 @@ impl WhiteboardInteraction {
         anchor_rect: Rect,
         item: &DiagramItem,
         playback: &Playback,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         match &item.click_action {
-            ClickAction::SelectActor(actor) => actions.push(UiAction::Select(Selection::Actor(*actor))),
+            ClickAction::SelectActor(actor) => actions.push(Action::Select(Selection::Actor(*actor))),
             ClickAction::RunCommand(command_template) => {
-                actions.push(parse_command_action(playback, command_template).unwrap_or_else(UiAction::Say))
+                actions.push(parse_command_action(playback, command_template).unwrap_or_else(Action::Toast))
             }
             ClickAction::PromptForCommand(command_template) => {
                 let (command_template, question) = (command_template.clone(), item.tooltip.clone());
@@ -120,7 +120,7 @@ impl WhiteboardInteraction {
 
     /// Shows the prompt, if one is open. If the command is rejected, the typed text stays in the field with the error below
     /// it.
-    pub fn show_command_prompt(&mut self, ui: &Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+    pub fn show_command_prompt(&mut self, ui: &Ui, playback: &Playback, actions: &mut Vec<Action>) {
         let Some(prompt) = &mut self.argument_prompt else { return };
         let (mut is_open, mut is_done) = (true, false);
         let is_new = std::mem::take(&mut prompt.was_just_opened);

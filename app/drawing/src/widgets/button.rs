@@ -95,13 +95,15 @@ impl<'a> Button<'a> {
         let (rest, ink) = match (self.kind, self.toggle_state) {
             // A label is unreadable on the faded accent colour.
             (ButtonKind::Primary, _) if !ui.is_enabled() => (palette.raised, palette.text),
-            (ButtonKind::Primary, _) | (ButtonKind::Secondary, Some(true)) => (palette.act, palette.on_act),
+            (ButtonKind::Primary, _) | (ButtonKind::Secondary, Some(true)) => {
+                (palette.accent, palette.on_accent)
+            }
             (ButtonKind::Secondary, _) => (palette.raised, palette.text),
         };
         let room = ui.available_width();
         let padding = if self.shortcut.is_empty() { 16.0 } else { 10.0 };
         let shortcut = (!self.shortcut.is_empty()).then(|| {
-            let colour = if rest == palette.act { palette.on_act } else { palette.faint };
+            let colour = if rest == palette.accent { palette.on_accent } else { palette.faint };
             layout_single_line(ui, self.shortcut, shortcut_font(), colour, room)
         });
         let icon_width = if self.icon.is_some() { spacing::ICON_SIZE + spacing::STANDARD_GAP } else { 0.0 };
@@ -176,18 +178,18 @@ pub fn text_link(ui: &mut Ui, label: &str) -> Response {
     show_laid_out_link(
         ui,
         label,
-        layout_single_line(ui, label, label_font(), theme::palette(ui).act, ui.available_width()),
+        layout_single_line(ui, label, label_font(), theme::palette(ui).accent, ui.available_width()),
     )
 }
 
 /// The width of a [`text_link`] that is not elided.
 pub fn link_width(ui: &Ui, label: &str) -> f32 {
-    layout_single_line(ui, label, label_font(), theme::palette(ui).act, f32::INFINITY).size().x
+    layout_single_line(ui, label, label_font(), theme::palette(ui).accent, f32::INFINITY).size().x
 }
 
 /// Like [`text_link`], but wraps instead of eliding. Use it for links that differ only in their last words.
 pub fn wrapped_link(ui: &mut Ui, label: &str) -> Response {
-    let (colour, width) = (theme::palette(ui).act, ui.available_width());
+    let (colour, width) = (theme::palette(ui).accent, ui.available_width());
     show_laid_out_link(ui, label, ui.painter().layout(label.to_owned(), label_font(), colour, width))
 }
 
@@ -207,7 +209,7 @@ fn show_laid_out_link(ui: &mut Ui, label: &str, galley: Arc<Galley>) -> Response
         paint_focus_ring(ui, &response, rect.shrink2(vec2(-2.0, 3.0)), 2);
         if response.hovered() {
             let below = rect.center().y + galley.size().y / 2.0;
-            ui.painter().hline(rect.x_range(), below, Stroke::new(spacing::HAIRLINE_WIDTH, palette.act));
+            ui.painter().hline(rect.x_range(), below, Stroke::new(spacing::HAIRLINE_WIDTH, palette.accent));
         }
         paint_text_left_aligned(ui, rect, rect.left(), galley);
     }
@@ -257,11 +259,11 @@ pub fn round_button(ui: &mut Ui, icon: Icon, name: &str, shortcut: &str) -> Resp
     set_accessible_name(ui, &response, Role::Button, name);
     if ui.is_rect_visible(rect) {
         let radius = diameter / 2.0;
-        ui.painter().circle_filled(rect.center(), radius, hover_or_press_fill(ui, &response, palette.act));
+        ui.painter().circle_filled(rect.center(), radius, hover_or_press_fill(ui, &response, palette.accent));
         if response.has_focus() {
             ui.painter().circle_stroke(rect.center(), radius + 3.0, theme::focus_ring_stroke(ui));
         }
-        icons::paint_icon(ui.painter(), icon, rect.center(), diameter * 0.5, palette.on_act);
+        icons::paint_icon(ui.painter(), icon, rect.center(), diameter * 0.5, palette.on_accent);
     }
     with_tooltip(response, name, shortcut).on_hover_cursor(CursorIcon::PointingHand)
 }

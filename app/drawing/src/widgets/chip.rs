@@ -29,7 +29,7 @@ const TEXT_TO_BUTTON_GAP: f32 = 16.0;
 pub fn fault_chip_width(ui: &Ui, text: &str, heal_label: &str) -> f32 {
     let (palette, font) = (theme::palette(ui), theme::text_font(TextSize::Body, FontWeight::Medium));
     layout_single_line(ui, text, font, palette.text, f32::INFINITY).size().x
-        + layout_single_line(ui, heal_label, label_font(), palette.act, f32::INFINITY).size().x
+        + layout_single_line(ui, heal_label, label_font(), palette.accent, f32::INFINITY).size().x
         + 2.0 * CHIP_PADDING
         + TEXT_TO_BUTTON_GAP
 }
@@ -40,7 +40,7 @@ pub fn fault_chip_width(ui: &Ui, text: &str, heal_label: &str) -> f32 {
 /// wide. In a scrolling row, pass the row's whole width rather than the remaining width.
 pub fn fault_chip(ui: &mut Ui, text: &str, heal_label: &str, max_width: f32) -> FaultChipResponse {
     let palette = theme::palette(ui);
-    let mend = layout_single_line(ui, heal_label, label_font(), palette.act, max_width);
+    let mend = layout_single_line(ui, heal_label, label_font(), palette.accent, max_width);
     let mend_width = mend.size().x + CHIP_PADDING + TEXT_TO_BUTTON_GAP / 2.0;
     let font = theme::text_font(TextSize::Body, FontWeight::Medium);
     let body = layout_single_line(
@@ -68,7 +68,7 @@ pub fn fault_chip(ui: &mut Ui, text: &str, heal_label: &str, max_width: f32) -> 
         if mend_response.hovered() {
             let below = whole.center().y + mend.size().y / 2.0;
             let left = mend_rect.left() + TEXT_TO_BUTTON_GAP / 2.0;
-            let underline = Stroke::new(spacing::HAIRLINE_WIDTH, palette.act);
+            let underline = Stroke::new(spacing::HAIRLINE_WIDTH, palette.accent);
             ui.painter().hline(left..=left + mend.size().x, below, underline);
         }
         paint_text_left_aligned(ui, whole, mend_rect.left() + TEXT_TO_BUTTON_GAP / 2.0, mend);

@@ -23,13 +23,13 @@ pub fn sized_radio_row(ui: &mut Ui, is_selected: bool, text: &str, size: TextSiz
     row_with_check_mark(ui, Role::RadioButton, is_selected, text, size, |ui, centre, is_selected, hovered| {
         let palette = theme::palette(ui);
         let line = match (is_selected, hovered) {
-            (true, _) => palette.act,
+            (true, _) => palette.accent,
             (false, true) => palette.text,
             (false, false) => palette.faint,
         };
         ui.painter().circle_stroke(centre, 7.0, Stroke::new(spacing::LINE_WIDTH, line));
         if is_selected {
-            ui.painter().circle_filled(centre, 3.8, palette.act);
+            ui.painter().circle_filled(centre, 3.8, palette.accent);
         }
     })
 }
@@ -47,8 +47,8 @@ pub fn checkbox_row(ui: &mut Ui, is_checked: bool, text: &str) -> Response {
             let square = Rect::from_center_size(centre, Vec2::splat(15.0));
             let corner = CornerRadius::same(4);
             if is_checked {
-                ui.painter().rect_filled(square, corner, palette.act);
-                icons::paint_icon(ui.painter(), Icon::Check, centre, 12.0, palette.on_act);
+                ui.painter().rect_filled(square, corner, palette.accent);
+                icons::paint_icon(ui.painter(), Icon::Check, centre, 12.0, palette.on_accent);
             } else {
                 let line = if hovered { palette.text } else { palette.faint };
                 ui.painter().rect_stroke(
@@ -133,7 +133,7 @@ pub fn tab_bar(ui: &mut Ui, labels: &[&str], active_index: usize) -> Option<usiz
         ui.spacing_mut().item_spacing.x = gap;
         for (index, name) in labels.iter().enumerate() {
             let is_shown = index == active_index;
-            let colour = if is_shown { palette.act } else { palette.soft };
+            let colour = if is_shown { palette.accent } else { palette.soft };
             let galley = layout_single_line(ui, name, label_font(), colour, limit.max(24.0));
             let elided = galley.elided;
             let size = vec2(galley.size().x + 6.0, theme::control_height(ui));
@@ -143,7 +143,7 @@ pub fn tab_bar(ui: &mut Ui, labels: &[&str], active_index: usize) -> Option<usiz
                 paint_focus_ring(ui, &response, rect.shrink(2.0), spacing::CONTROL_CORNER_RADIUS);
                 paint_text_centred(ui, rect, galley);
                 if is_shown || response.hovered() {
-                    let line = if is_shown { palette.act } else { palette.hairline };
+                    let line = if is_shown { palette.accent } else { palette.hairline };
                     ui.painter().hline(rect.x_range(), rect.bottom() - 1.0, Stroke::new(2.0, line));
                 }
             }
@@ -268,7 +268,7 @@ pub fn progress_dots(ui: &mut Ui, current: usize, total: usize, is_done: &dyn Fn
     for index in 0..dots {
         let centre = progress_dot_rect(rect, index).center();
         if index == current {
-            ui.painter().circle_filled(centre, 5.0, palette.act);
+            ui.painter().circle_filled(centre, 5.0, palette.accent);
         } else if is_done(index) {
             ui.painter().circle_filled(centre, 4.0, palette.holds);
         } else {

@@ -199,7 +199,7 @@ impl<'a> CodeEditor<'a> {
             }
             let program_line = self.lines_before + line;
             let jump_mark =
-                (jump_line == Some(line)).then(|| (palette.text, palette.act.gamma_multiply(0.08)));
+                (jump_line == Some(line)).then(|| (palette.text, palette.accent.gamma_multiply(0.08)));
             let mark = self.error_or_highlight_colours(program_line, palette).or(jump_mark);
             if let Some((ink, ground)) = mark {
                 let band = Rect::from_x_y_ranges(outer.x_range(), rows);
@@ -209,14 +209,14 @@ impl<'a> CodeEditor<'a> {
             let has_run = self.annotation_of(program_line).is_some();
             let margin = Rect::from_x_y_ranges(outer.left()..=viewport.left(), rows);
             if has_run && mark.is_none() {
-                shapes.push(Shape::rect_filled(margin, 0, palette.act.gamma_multiply(0.1)));
+                shapes.push(Shape::rect_filled(margin, 0, palette.accent.gamma_multiply(0.1)));
             }
             let mut ink = mark.map_or(if has_run { palette.text } else { palette.faint }, |(ink, _)| ink);
             if self.can_list_runs {
                 let is_named = self.annotations.is_some();
                 let button = margin.with_min_x(chips_right).intersect(outer);
                 let number = annotations::line_number(ui, self.id, button, line, is_named);
-                ink = if number.hovered() { palette.act } else { ink };
+                ink = if number.hovered() { palette.accent } else { ink };
                 request = number.clicked().then_some(LineRequest::Runs(program_line)).or(request);
             }
             let number =
@@ -293,7 +293,7 @@ impl<'a> CodeEditor<'a> {
         });
         let border = Stroke::new(
             spacing::HAIRLINE_WIDTH,
-            if response.has_focus() { palette.act } else { palette.link },
+            if response.has_focus() { palette.accent } else { palette.link },
         );
         ui.painter().rect_stroke(outer, spacing::CONTROL_CORNER_RADIUS, border, StrokeKind::Inside);
         let [x0, y0, x1, y1] =
@@ -305,16 +305,16 @@ impl<'a> CodeEditor<'a> {
     /// Returns the foreground and background colours for `line` if it is marked in any way.
     fn error_or_highlight_colours(&self, line: u32, palette: &Palette) -> Option<(Color32, Color32)> {
         if self.error_line == Some(line) {
-            return Some((palette.broken, palette.broken_ground));
+            return Some((palette.broken, palette.broken_background));
         }
         if self.current_line == Some(line) {
-            return Some((palette.act, palette.act.gamma_multiply(0.16)));
+            return Some((palette.accent, palette.accent.gamma_multiply(0.16)));
         }
         if self.suspect_lines.contains(&line) {
             return Some((palette.text, palette.leader.gamma_multiply(0.2)));
         }
         if self.highlighted_lines.contains(&line) {
-            return Some((palette.act, palette.act.gamma_multiply(0.12)));
+            return Some((palette.accent, palette.accent.gamma_multiply(0.12)));
         }
         self.untested_lines.contains(&line).then(|| (palette.soft, palette.soft.gamma_multiply(0.12)))
     }

@@ -53,7 +53,7 @@ fn first_line_top(ui: &Ui) -> f32 {
 fn lay_out_place(ui: &Ui, place: &str) -> Arc<Galley> {
     let font = theme::text_font(TextSize::Secondary, FontWeight::Medium);
     let width = ui.available_width() - 2.0 * spacing::TIGHT_GAP;
-    layout_single_line(ui, place, font, theme::palette(ui).act, width)
+    layout_single_line(ui, place, font, theme::palette(ui).accent, width)
 }
 
 /// The distance from a row's left edge to code that follows `place`.
@@ -85,7 +85,7 @@ fn show(
     };
     set_accessible_selection(ui, &response, Role::Button, is_current, &name);
     if is_current || response.hovered() {
-        let fill = if is_current { palette.act.gamma_multiply(0.12) } else { palette.raised };
+        let fill = if is_current { palette.accent.gamma_multiply(0.12) } else { palette.raised };
         ui.painter().rect_filled(rect, 4, fill);
     }
     paint_focus_ring(ui, &response, rect.shrink(3.0), 2);

@@ -79,9 +79,9 @@ pub fn slider(
     let centre = pos2(at, rect.center().y);
     let rail = Rect::from_x_y_ranges(rect.x_range().shrink(inset), centre.y - 2.0..=centre.y + 2.0);
     ui.painter().rect_filled(rail, 2, palette.hovered_colour(palette.hairline));
-    ui.painter().rect_filled(rail.with_max_x(at), 2, palette.act);
+    ui.painter().rect_filled(rail.with_max_x(at), 2, palette.accent);
     let knob = if response.hovered() || response.dragged() { 8.0 } else { 7.0 };
-    ui.painter().circle_filled(centre, knob, palette.act);
+    ui.painter().circle_filled(centre, knob, palette.accent);
     if response.has_focus() {
         ui.painter().circle_stroke(centre, knob + 3.0, theme::focus_ring_stroke(ui));
     }

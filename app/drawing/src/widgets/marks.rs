@@ -66,7 +66,7 @@ fn set_lit(ctx: &Context, index: usize, is_by_focus: bool) {
 /// The colour of a mark's phrase, its badge and the outline of its item.
 pub fn colour(ui: &Ui, index: usize) -> Color32 {
     let palette = theme::palette(ui);
-    if lit(ui.ctx()) == Some(index) { palette.act } else { palette.text }
+    if lit(ui.ctx()) == Some(index) { palette.accent } else { palette.text }
 }
 
 /// Shows a mark's badge in a figure. If it is clicked, the caller goes to the mark's moment.
@@ -91,5 +91,5 @@ pub fn paint_badge(ui: &Ui, centre: Pos2, mark: &Mark) {
     painter.circle_filled(centre, BADGE_SIZE / 2.0, fill);
 
     let font = theme::text_font(TextSize::Label, FontWeight::Semibold);
-    painter.text(centre, Align2::CENTER_CENTER, mark.letter(), font, theme::palette(ui).on_act);
+    painter.text(centre, Align2::CENTER_CENTER, mark.letter(), font, theme::palette(ui).on_accent);
 }

@@ -118,7 +118,7 @@ pub const TIME_COLUMN_WIDTH: f32 = 58.0;
 pub fn timed_event_row(ui: &mut Ui, time_text: &str, text: &str) -> Response {
     let palette = theme::palette(ui);
     let width = ui.available_width();
-    let time = layout_single_line(ui, time_text, theme::mono_font(TextSize::Label), palette.act, width);
+    let time = layout_single_line(ui, time_text, theme::mono_font(TextSize::Label), palette.accent, width);
     // A long time label (a minute or more) pushes the text to the right instead of overlapping it.
     let left = TIME_COLUMN_WIDTH.max(time.size().x + spacing::STANDARD_GAP);
     let words = layout_wrapped(
@@ -138,7 +138,7 @@ pub fn timed_event_row(ui: &mut Ui, time_text: &str, text: &str) -> Response {
         let first_row = words.rows.first().map_or(words.size().y, |row| row.height());
         let top = rect.center().y - words.size().y / 2.0;
         let time_top = top + (first_row - time.size().y) / 2.0;
-        ui.painter().galley(pos2(rect.left(), time_top), time, palette.act);
+        ui.painter().galley(pos2(rect.left(), time_top), time, palette.accent);
         paint_text_left_aligned(ui, rect, rect.left() + left, words);
     }
     response.on_hover_cursor(CursorIcon::PointingHand)
@@ -159,8 +159,8 @@ pub fn numbered_step_row(ui: &mut Ui, number: usize, is_current: bool, text: &st
     step_row(ui, &number.to_string(), text, |ui, _, centre| {
         let palette = theme::palette(ui);
         let (fill, ink) =
-            if is_current { (palette.act, palette.panel) } else { (palette.raised, palette.soft) };
-        let outline = Stroke::new(spacing::HAIRLINE_WIDTH, palette.act);
+            if is_current { (palette.accent, palette.panel) } else { (palette.raised, palette.soft) };
+        let outline = Stroke::new(spacing::HAIRLINE_WIDTH, palette.accent);
         ui.painter().circle(centre, STEP_DISC_RADIUS, fill, outline);
         let font = theme::text_font(TextSize::Small, FontWeight::Semibold);
         let digit = layout_single_line(ui, &number.to_string(), font, ink, f32::INFINITY);
@@ -174,7 +174,7 @@ pub fn marked_step_row(ui: &mut Ui, mark: &Mark, is_current: bool, text: &str) -
         if response.hovered() || response.has_focus() {
             marks::light(ui.ctx(), mark.index);
         }
-        let act = theme::palette(ui).act;
+        let act = theme::palette(ui).accent;
         if marks::lit(ui.ctx()) == Some(mark.index) {
             ui.painter().rect_filled(response.rect, 4, act.gamma_multiply(0.12));
         }

@@ -12,7 +12,7 @@ use crate::theme::{self, FontWeight, TextSize, spacing};
 pub struct SearchResultRow<'a> {
     pub label: &'a str,
     /// The description shown below the label. It is truncated to [`Self::lines`] lines.
-    pub told: &'a str,
+    pub description: &'a str,
     pub lines: usize,
     /// The result's category and the lab it belongs to.
     pub kind: &'a str,
@@ -41,16 +41,16 @@ pub fn search_result_row(ui: &mut Ui, result: SearchResultRow<'_>, is_highlighte
     let label = layout_limited_lines(ui, result.label, font, palette.text, ((inner - beside).max(24.0), 2));
     let description = layout_limited_lines(
         ui,
-        result.told,
+        result.description,
         (TextSize::Secondary, FontWeight::Regular),
         palette.soft,
         (inner, result.lines),
     );
-    let below = if result.told.is_empty() { 0.0 } else { description.size().y };
+    let below = if result.description.is_empty() { 0.0 } else { description.size().y };
     let height = (label.size().y + below + 12.0).max(theme::control_height(ui));
     let (rect, response) = ui.allocate_exact_size(vec2(width, height), Sense::click());
     set_accessible_selection(ui, &response, Role::ListBoxOption, is_highlighted, result.label);
-    ui.ctx().accesskit_node_builder(response.id, |node| node.set_description(result.told));
+    ui.ctx().accesskit_node_builder(response.id, |node| node.set_description(result.description));
     if ui.is_rect_visible(rect) {
         if is_highlighted || response.hovered() {
             ui.painter().rect_filled(

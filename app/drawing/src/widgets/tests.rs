@@ -169,7 +169,7 @@ fn focus_is_visible() {
     window.get_by_label("Undo").focus();
     window.run();
     let after = window.render().unwrap();
-    let act = theme::palette_of(&window.ctx).act;
+    let act = theme::palette_of(&window.ctx).accent;
     let count = |image: &image::RgbaImage| {
         image.pixels().filter(|pixel| pixel.0[..3] == [act.r(), act.g(), act.b()]).count()
     };

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use actions::{CHARTS_TAB_ID, ExtraPictureId, OVERVIEW_TAB_ID, PictureId, UiAction};
+use actions::{Action, CHARTS_TAB_ID, ExtraPictureId, OVERVIEW_TAB_ID, PictureId};
 use eframe::egui::{Align, Label, Layout, Popup, Rect, Ui, UiBuilder, vec2};
 use run::Playback;
 use sim::names::{DisplayNames, NameKind};
@@ -47,7 +47,7 @@ impl<'a> ViewTabs<'a> {
     }
 
     /// Shows the menu's button and the legend. A legend that does not fit is elided, and shown in full on hover.
-    pub fn show(&self, ui: &mut Ui, header_rect: Rect, legend: &str, actions: &mut Vec<UiAction>) {
+    pub fn show(&self, ui: &mut Ui, header_rect: Rect, legend: &str, actions: &mut Vec<Action>) {
         let builder = UiBuilder::new().id_salt("views").max_rect(header_rect.shrink2(vec2(SIDE_MARGIN, 0.0)));
         let ui = &mut ui.new_child(builder.layout(Layout::left_to_right(Align::Center)));
         let title = match self.active_picture {
@@ -66,10 +66,10 @@ impl<'a> ViewTabs<'a> {
         }
     }
 
-    pub fn show_entries(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    pub fn show_entries(&self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let mut entry = |id: &str, title: &str, is_active: bool| {
             if ui.selectable_label(is_active, title).clicked() {
-                actions.push(UiAction::ShowStrip(id.to_owned()));
+                actions.push(Action::ShowView(id.to_owned()));
                 ui.close();
             }
         };

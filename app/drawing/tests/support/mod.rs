@@ -91,7 +91,7 @@ impl Scribe {
             to,
             kind,
             end,
-            asks: matches!(kind, 0 | 2 | 4),
+            is_request: matches!(kind, 0 | 2 | 4),
             routine: kind == 4 || (kind == 3 && rank == RoleCategory::Follower && sent % 5 != 0),
             rank,
         });
@@ -230,14 +230,14 @@ fn flight(
         number: 1,
         label: label.to_owned(),
         detail: format!("{kind} {from}→{to}, term 2"),
-        asks: kind != "ok",
+        is_request: kind != "ok",
         routine: false,
         bytes: 100,
         sent: Time::millis(sent),
         arrives: Time::millis(arrives),
         held: false,
         waiting: false,
-        doomed: false,
+        will_be_lost: false,
     }
 }
 
@@ -289,7 +289,7 @@ pub fn desk() -> (ClusterView, TimelineData) {
     let view = ClusterView {
         moment: RunPosition { at: Time::millis(2690), after: 4 },
         events: EventId(400),
-        flights: vec![
+        in_flight: vec![
             flight(id(n(3), n(4)), (n(3), n(4)), (2600, 2720), "append", "add salt"),
             flight(id(n(2), n(3)), (n(2), n(3)), (2641, 2760), "ok", "ok"),
             flight(id(n(5), n(3)), (n(5), n(3)), (2651, 2755), "ok", "ok"),
@@ -297,7 +297,7 @@ pub fn desk() -> (ClusterView, TimelineData) {
         broken: vec![ActiveFault {
             text: "n1 | n2 n3 n4 n5".into(),
             verb: "mend",
-            mend: Command::Mend(Some(Box::new(Command::Cut {
+            mend: Command::Reconnect(Some(Box::new(Command::Partition {
                 groups: vec![
                     vec![ActorSelector::Actor(n(1))],
                     (2..=5).map(|node| ActorSelector::Actor(n(node))).collect(),
@@ -308,7 +308,7 @@ pub fn desk() -> (ClusterView, TimelineData) {
             sides: vec![vec![n(1)], vec![n(2), n(3), n(4), n(5)]],
             one_way: false,
         }],
-        strips: vec![desk_strip()],
+        state_panels: vec![desk_strip()],
         links,
         actors,
     };
@@ -319,8 +319,8 @@ pub fn desk() -> (ClusterView, TimelineData) {
 fn queue_messages(view: &mut ClusterView, link: (ActorId, ActorId), count: u32) {
     view.actors[usize::from(link.1.number()) - 1].queue = count;
     for _ in 0..count {
-        let id = 1_000 + view.flights.len() as u64;
-        view.flights.push(InFlightMessageView { waiting: true, ..flight(id, link, (0, 10), "ask", "get") });
+        let id = 1_000 + view.in_flight.len() as u64;
+        view.in_flight.push(InFlightMessageView { waiting: true, ..flight(id, link, (0, 10), "ask", "get") });
     }
 }
 
@@ -337,8 +337,8 @@ pub fn broken_desk() -> (ClusterView, TimelineData) {
     view.actors[4].disk = "slow 10x".into();
     view.actors[4].clock_offset = 12_000_000;
     view.actors[4].unsynced = 3;
-    view.flights[0].held = true;
-    view.flights[1].waiting = true;
+    view.in_flight[0].held = true;
+    view.in_flight[1].waiting = true;
     let crashed = Command::Restart(ActorSelector::Actor(n(2)));
     view.broken.push(ActiveFault {
         text: "n2 down".into(),
@@ -351,7 +351,7 @@ pub fn broken_desk() -> (ClusterView, TimelineData) {
     view.broken.push(ActiveFault {
         text: "n3→n5".into(),
         verb: "mend",
-        mend: Command::Mend(Some(Box::new(Command::CutOneWay {
+        mend: Command::Reconnect(Some(Box::new(Command::PartitionOneWay {
             from: vec![ActorSelector::Actor(n(3))],
             to: vec![ActorSelector::Actor(n(5))],
             span: None,
@@ -380,12 +380,12 @@ pub fn first() -> (ClusterView, TimelineData) {
     let view = ClusterView {
         moment: RunPosition::end_of(Time::millis(1050)),
         events: EventId(20),
-        flights: vec![
+        in_flight: vec![
             flight(0, (n(1), n(2)), (1000, 1100), "append", "add milk"),
             flight(1, (n(3), n(1)), (1020, 1130), "ok", "ok"),
         ],
         broken: vec![],
-        strips: vec![],
+        state_panels: vec![],
         links,
         actors,
     };
@@ -426,12 +426,12 @@ pub fn services() -> (ClusterView, TimelineData) {
     let mut view = ClusterView {
         moment: RunPosition::end_of(Time::millis(640)),
         events: EventId(40),
-        flights: vec![
+        in_flight: vec![
             flight(9, (n(1), n(6)), (600, 680), "ask", "reserve"),
             flight(10, (n(2), n(5)), (610, 690), "ok", "ok"),
         ],
         broken: vec![],
-        strips: vec![],
+        state_panels: vec![],
         links,
         actors,
     };
@@ -529,9 +529,9 @@ pub fn crowd(nodes: u16, messages: u64) -> (ClusterView, TimelineData) {
     let view = ClusterView {
         moment: RunPosition::end_of(Time::millis(1000)),
         events: EventId(messages),
-        flights,
+        in_flight: flights,
         broken: vec![],
-        strips: vec![],
+        state_panels: vec![],
         links,
         actors,
     };
@@ -559,7 +559,7 @@ pub fn busy(nodes: u16, arrows: u64, end: Time) -> TimelineData {
                 to: n(to),
                 kind: if lost { 0 } else { 2 },
                 end: if lost { MessageOutcome::LostOnLink } else { MessageOutcome::Delivered },
-                asks: true,
+                is_request: true,
                 routine: index % 2 == 0,
                 rank: if from == 1 { RoleCategory::Leader } else { RoleCategory::Follower },
             }

@@ -212,7 +212,7 @@ pub fn money() -> StatePanel {
 /// Clock readings relative to true time, with their uncertainty intervals.
 pub fn clocks() -> StatePanel {
     let mark = |at: i64, name: &str, tone| ClockReading { at, name: name.into(), tone };
-    let row = |number, marks, doubt| ClockOffsetRow { actor: n(number), marks, doubt };
+    let row = |number, marks, doubt| ClockOffsetRow { actor: n(number), marks, uncertainty: doubt };
     strip(
         "Clocks",
         "Each bar is a node's uncertainty interval.",
@@ -245,7 +245,7 @@ pub fn clocks() -> StatePanel {
                 ClockOffsetRow {
                     actor: c(1),
                     marks: smallvec![mark(-200_000, "wall", Emphasis::Faint)],
-                    doubt: None,
+                    uncertainty: None,
                 },
             ],
         }),

@@ -375,7 +375,7 @@ impl OperationOutcomeCounts {
         };
         match &imported.subject {
             HistoryContents::Objects(history) => {
-                let made_up = imported.made_up as usize;
+                let made_up = imported.synthetic_operations as usize;
                 history.operations().iter().skip(made_up).for_each(|operation| count(operation.outcome));
             }
             HistoryContents::Transactions(history) => {
@@ -397,14 +397,14 @@ impl HistoryReport {
             history_format: imported.format,
             data_model: imported.model,
             is_model_inferred: imported.guessed,
-            operation_count: imported.subject.len() - u64::from(imported.made_up),
+            operation_count: imported.subject.len() - u64::from(imported.synthetic_operations),
             operation_outcome_counts: OperationOutcomeCounts::from_history(imported),
             non_operation_event_count: imported.marks.len() as u64,
             import_assumptions: imported.notes.clone(),
             required_guarantees: imported.asked.clone(),
             guarantee_results: claims
                 .into_iter()
-                .map(|claim| claim.renumbered_to_match_file(imported.made_up))
+                .map(|claim| claim.renumbered_to_match_file(imported.synthetic_operations))
                 .collect(),
             consistency_models: ConsistencyModelSummary::from_model_map(
                 &checking.consistency_model_statuses(),

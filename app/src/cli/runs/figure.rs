@@ -171,7 +171,7 @@ fn json_report(lab: &dyn Lab, figure: &Figure, curves: &[SimulatedCurve], run_co
             "what": pair.what,
             "published": finite(pair.published),
             "provenance": provenance::provenance_label(provenance::curve_provenance(lab, figure, &pair.curve)),
-            "here": finite(pair.ours),
+            "here": finite(pair.simulated),
             "difference": finite(pair.relative_difference()),
         })
     };
@@ -209,7 +209,7 @@ fn format_reference_comparison(
         table.add_row([
             &*lab.names().current_wording(&pair.curve),
             &*pair.what,
-            &value(pair.ours),
+            &value(pair.simulated),
             &value(pair.published),
             &pair.relative_difference().map_or_else(String::new, |by| format!("{:+.0} %", by * 100.0)),
             pair.published

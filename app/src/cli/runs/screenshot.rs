@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use ::run::Playback;
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use console::{CliError, Console, atomic_write, truncate_for_error_message};
 use drawing::raster::{self, ImageFormat, ScreenshotOptions};
 use eframe::egui::{Theme, Vec2};
@@ -50,11 +50,11 @@ pub(crate) fn run_screenshot_command(
         if state.playback.view().actor(actor).is_none() {
             return Err(CliError::Other(format!("--select: this run has no node or client named {actor}")));
         }
-        state.apply_action(UiAction::Select(Selection::Actor(actor)));
+        state.apply_action(Action::Select(Selection::Actor(actor)));
     }
     if let Some(tab_name) = &args.strip {
         let tab = find_tab_id(&state, tab_name)?;
-        state.apply_action(UiAction::ShowStrip(tab.to_owned()));
+        state.apply_action(Action::ShowView(tab.to_owned()));
     }
     let file = match format {
         _ if is_scene_only => App::render_scene(state, shot, format)
@@ -77,7 +77,7 @@ fn start_comparison(state: &mut State, setting_or_lab_id: &str) -> Result<(), Cl
             truncate_for_error_message(setting_or_lab_id)
         ))
     };
-    state.apply_action(UiAction::Beside(actions::ComparisonAction::Compare(
+    state.apply_action(Action::Comparison(actions::ComparisonAction::Compare(
         link_params::parse_compared_run_difference(setting_or_lab_id).ok_or_else(wrong)?,
     )));
     if state.beside.is_none() {

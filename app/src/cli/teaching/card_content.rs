@@ -45,8 +45,12 @@ pub(crate) fn build_link_preview(link: &str) -> Option<LinkPreview> {
     let lab = state.lab().about();
     let (title, description) = match state.visible_summary() {
         Some(telling) => {
-            let steps: Vec<&str> =
-                telling.generated_summary().chapters.iter().map(|chapter| chapter.told.as_str()).collect();
+            let steps: Vec<&str> = telling
+                .generated_summary()
+                .chapters
+                .iter()
+                .map(|chapter| chapter.description.as_str())
+                .collect();
             (telling.headline().to_owned(), steps.join(". "))
         }
         None => (

@@ -169,7 +169,7 @@ fn check_lesson(lesson: ::lessons::LessonHandle) -> LessonCheckResult {
     LessonCheckResult {
         lesson_step_count: checked.steps,
         simulated_event_count: checked.events,
-        errors: checked.wrong.into_iter().map(Into::into).collect(),
+        errors: checked.problems.into_iter().map(Into::into).collect(),
         warnings: checked.warnings.into_iter().map(Into::into).collect(),
         ..LessonCheckResult::default()
     }

@@ -82,7 +82,7 @@ impl State {
             self.debugger.look_ahead = None;
             return false;
         }
-        if self.working.is_some() || self.playback.seek_target().is_some() {
+        if self.seek_progress.is_some() || self.playback.seek_target().is_some() {
             return false;
         }
         let reached = self.playback.shown_moment().at;
@@ -128,13 +128,13 @@ impl State {
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
 
     #[test]
     fn the_search_ends_where_the_run_waits_for_a_move() {
         let mut state = State::at_welcome_screen(SavedState::default());
-        state.apply_action(UiAction::OpenLab("raft"));
-        state.apply_action(UiAction::Do(sim::command::parse_command("moves on").unwrap()));
+        state.apply_action(Action::OpenLab("raft"));
+        state.apply_action(Action::Do(sim::command::parse_command("moves on").unwrap()));
         state.run_frames_until_idle();
 
         state.debug_failure();

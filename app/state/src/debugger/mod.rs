@@ -86,7 +86,7 @@ impl State {
         if self.beside.is_some() {
             self.apply_comparison_action(ComparisonAction::EndComparison);
         }
-        self.home = None;
+        self.page = None;
         let was_open = std::mem::replace(&mut self.debugger.is_open, true);
         // The task of a find-the-bug problem describes how its run fails.
         let is_repair = self.assignment.as_ref().is_some_and(|open| open.is_repair());
@@ -183,7 +183,7 @@ impl State {
         }
         run::on_demand::call(|| {
             self.discard_stale_answers();
-            let is_settled = self.working.is_none() && !self.is_looking_for_failure();
+            let is_settled = self.seek_progress.is_none() && !self.is_looking_for_failure();
             is_settled && (self.poll_stepping() | self.poll_values() | self.poll_questions()) || is_checking
         })
     }

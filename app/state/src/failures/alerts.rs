@@ -152,25 +152,25 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use actions::UiAction;
+    use actions::Action;
     use sim::{RunPosition, Time};
 
     #[test]
     fn a_command_that_fails_later_gets_one_toast() {
         let mut state = State::at_welcome_screen(SavedState::default());
-        state.apply_action(UiAction::OpenLab("derived"));
+        state.apply_action(Action::OpenLab("derived"));
         let toasts_at = |state: &mut State, millis| {
-            state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(millis))));
+            state.apply_action(Action::Seek(RunPosition::end_of(Time::millis(millis))));
             state.run_frames_until_idle();
             state.toasts.visible_toasts().iter().filter(|toast| toast.text.contains("upgrade n4")).count()
         };
         toasts_at(&mut state, 1_000);
         for command in ["upgrade n4", "pause n4"] {
-            state.apply_action(UiAction::Do(sim::command::parse_command(command).unwrap()));
+            state.apply_action(Action::Do(sim::command::parse_command(command).unwrap()));
         }
         assert_eq!(toasts_at(&mut state, 1_100), 0);
         for command in ["crash n4", "restart n4"] {
-            state.apply_action(UiAction::Do(sim::command::parse_command(command).unwrap()));
+            state.apply_action(Action::Do(sim::command::parse_command(command).unwrap()));
         }
         assert_eq!([1_500, 1_050, 1_600].map(|millis| toasts_at(&mut state, millis)), [1; 3]);
     }

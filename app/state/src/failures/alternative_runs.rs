@@ -158,7 +158,7 @@ impl State {
     /// Returns whether more work remains.
     pub(crate) fn poll_alternative_runs(&mut self) -> bool {
         let is_idle = !self.pace.is_playing()
-            && self.working.is_none()
+            && self.seek_progress.is_none()
             && !self.is_welcome_screen()
             && !self.is_prediction_pending();
         let deciding =

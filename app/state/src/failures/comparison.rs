@@ -421,7 +421,7 @@ fn describe_operation_status(operation: Option<&OperationRecord>, now: Time) -> 
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
 
     fn state(lab: &str, seconds: u64) -> State {
         let mut run = Run::new(catalog::lab(lab).unwrap());
@@ -438,13 +438,13 @@ mod tests {
     #[test]
     fn commands_apply_to_both_runs_and_the_first_difference_is_reported() {
         let mut state = state("raft", 8);
-        state.apply_action(UiAction::Beside(actions::ComparisonAction::Compare(
+        state.apply_action(Action::Comparison(actions::ComparisonAction::Compare(
             ComparisonVariation::Setting("read_without_asking=on".to_owned()),
         )));
         state.playback.jump_to(RunPosition::end_of(Time::millis(1_500)));
         settle(&mut state);
-        state.apply_action(UiAction::Do(sim::command::parse_command("cut @leader").unwrap()));
-        state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(8_000))));
+        state.apply_action(Action::Do(sim::command::parse_command("cut @leader").unwrap()));
+        state.apply_action(Action::Seek(RunPosition::end_of(Time::millis(8_000))));
         settle(&mut state);
         let beside = state.beside.as_ref().unwrap();
         assert_eq!(beside.compared_run_playback().run().commands, state.playback.run().commands);
@@ -460,7 +460,7 @@ mod tests {
             run::explain::compare::first_different_fact(here, there, EventId(0)..EventId(first.unwrap()));
         assert_eq!(Some(difference.at), fact.map(|fact| fact.at));
         assert_ne!(difference.here, difference.there);
-        state.apply_action(UiAction::Beside(actions::ComparisonAction::EndComparison));
+        state.apply_action(Action::Comparison(actions::ComparisonAction::EndComparison));
         assert!(state.beside.is_none());
     }
 
@@ -468,7 +468,7 @@ mod tests {
     fn a_refused_write_is_a_difference_and_a_setting_changes_both_runs() {
         let opened = Run::parse(include_str!("../../gallery/etcd-lock.txt"), catalog::LABS).unwrap();
         let mut state = State::from_link(&opened.run.to_link(opened.shown, None), u64::MAX).unwrap();
-        state.apply_action(UiAction::Beside(actions::ComparisonAction::Compare(
+        state.apply_action(Action::Comparison(actions::ComparisonAction::Compare(
             ComparisonVariation::Setting("no_numbers=off".to_owned()),
         )));
         state.run_frames_until_idle();
@@ -477,7 +477,7 @@ mod tests {
         assert!(difference.here != difference.there && difference.there.contains("c1"), "{difference:?}");
         assert!(!state.saved.layout.inspector, "the story and both runs need the room");
 
-        state.apply_action(UiAction::Edit(actions::RunEdit::Parameter("latency_max=30ms".to_owned())));
+        state.apply_action(Action::Edit(actions::RunEdit::Parameter("latency_max=30ms".to_owned())));
         state.run_frames_until_idle();
         let latency = |playback: &Playback| playback.parameters().get("latency_max");
         let other = state.beside.as_ref().unwrap().compared_run_playback();
@@ -487,12 +487,12 @@ mod tests {
     #[test]
     fn another_lab_gets_the_same_seed_and_the_commands_it_knows() {
         let mut state = state("raft", 4);
-        state.apply_action(UiAction::Edit(actions::RunEdit::Seed(7)));
-        state.apply_action(UiAction::Do(sim::command::parse_command("crash n2").unwrap()));
-        state.apply_action(UiAction::Beside(actions::ComparisonAction::Compare(ComparisonVariation::Lab(
+        state.apply_action(Action::Edit(actions::RunEdit::Seed(7)));
+        state.apply_action(Action::Do(sim::command::parse_command("crash n2").unwrap()));
+        state.apply_action(Action::Comparison(actions::ComparisonAction::Compare(ComparisonVariation::Lab(
             "pbft",
         ))));
-        state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(4_000))));
+        state.apply_action(Action::Seek(RunPosition::end_of(Time::millis(4_000))));
         settle(&mut state);
         let beside = state.beside.as_ref().unwrap();
         let other = beside.compared_run_playback().run();
@@ -506,7 +506,7 @@ mod tests {
     fn panes_are_titled_by_the_setting_and_links_use_its_id() {
         let mut state = state("raft", 1);
         let compare = |state: &mut State, assignment: &str| {
-            state.apply_action(UiAction::Beside(actions::ComparisonAction::Compare(
+            state.apply_action(Action::Comparison(actions::ComparisonAction::Compare(
                 ComparisonVariation::Setting(assignment.to_owned()),
             )));
             state.beside.as_ref().unwrap().run_titles()
@@ -525,7 +525,7 @@ mod tests {
     fn a_second_setting_reaches_the_variant_and_its_link() {
         let mut state = state("raft", 1);
         let both = ComparisonVariation::Setting("load=off,think_time=2s".to_owned());
-        state.apply_action(UiAction::Beside(actions::ComparisonAction::Compare(both)));
+        state.apply_action(Action::Comparison(actions::ComparisonAction::Compare(both)));
         let beside = State::from_link(&state.share_link(), u64::MAX).unwrap().beside.unwrap();
         assert_eq!(beside.compared_run_playback().parameters().non_default_assignments().len(), 2);
         assert_eq!(beside.run_titles()[1], "Without background load");
@@ -535,7 +535,7 @@ mod tests {
     fn an_invalid_or_empty_change_is_reported() {
         let mut state = state("raft", 4);
         for wrong in ["no_such_thing=3", "nodes=5", "nodes=many"] {
-            state.apply_action(UiAction::Beside(actions::ComparisonAction::Compare(
+            state.apply_action(Action::Comparison(actions::ComparisonAction::Compare(
                 ComparisonVariation::Setting(wrong.to_owned()),
             )));
             assert!(state.beside.is_none(), "{wrong}");

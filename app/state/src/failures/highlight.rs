@@ -102,7 +102,7 @@ impl HighlightMode {
         let facts =
             trace.facts.range(..trace.facts.first_fact_index_from_event(playback.shown_event_count()));
         let lens = CausalFilter::Knowledge { of: actor, cone: &knowledge.causal_cone };
-        let mut recent = facts.rev().take(MAX_EVENTS_SEARCHED_FOR_NARRATION).filter(|fact| fact.matters);
+        let mut recent = facts.rev().take(MAX_EVENTS_SEARCHED_FOR_NARRATION).filter(|fact| fact.is_key_event);
         let fact = recent.find(|fact| lens.event_visibility(fact.event) == CausalVisibility::Normal);
         Some(fact.map_or_else(String::new, |fact| format!("{}: {}", fact.at, fact.sentence)))
     }
@@ -149,14 +149,14 @@ fn cluster_view_known_to(playback: &Playback, observer: ActorId, cone: &CausalCo
     for actor in view.actors.iter_mut().filter(|actor| actor.id != observer) {
         *actor = last_known_actor_view(playback, actor.id, observer, cone);
     }
-    view.flights.retain(|flight| {
+    view.in_flight.retain(|flight| {
         story
             .arrow(flight.id)
             .is_some_and(|arrow| lens.message_visibility(&arrow) != CausalVisibility::Hidden)
     });
     // No actor can observe a partition. It only sees that messages stop arriving.
     view.broken.retain(|broken| broken.pothole);
-    for strip in &mut view.strips {
+    for strip in &mut view.state_panels {
         match &mut strip.body {
             StatePanelBody::Cells(rows) => rows.retain(|row| row.actor == observer),
             StatePanelBody::Table(table) => table.rows.retain(|row| row.actor == Some(observer)),
@@ -165,7 +165,7 @@ fn cluster_view_known_to(playback: &Playback, observer: ActorId, cone: &CausalCo
     }
     let is_global =
         |body: &StatePanelBody| !matches!(body, StatePanelBody::Cells(_) | StatePanelBody::Table(_));
-    view.strips.retain(|strip| !is_global(&strip.body));
+    view.state_panels.retain(|strip| !is_global(&strip.body));
     view
 }
 
@@ -210,12 +210,12 @@ impl State {
             (Some(event), _) => (event, event),
             (None, Selection::Event(event)) => (*event, *event),
             (None, Selection::Message(id)) => {
-                let arrow = trace.story.arrow(*id)?;
+                let arrow = trace.timeline.arrow(*id)?;
                 let arrived = arrow.end == MessageOutcome::Delivered;
                 (arrow.sent_by, if arrived { arrow.end_event } else { arrow.sent_by })
             }
             (None, Selection::Operation(id)) => {
-                let operation = trace.story.operations.iter().find(|operation| operation.id == *id)?;
+                let operation = trace.timeline.operations.iter().find(|operation| operation.id == *id)?;
                 let event = operation.completed_by.unwrap_or(operation.invoked_by);
                 (event, event)
             }

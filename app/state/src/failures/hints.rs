@@ -101,7 +101,7 @@ impl State {
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::{SidePanelTab, UiAction};
+    use actions::{Action, SidePanelTab};
 
     const REPEATS_IDS: &str = "class Node:\n    def request(self, r):\n        number = r['msg_id'] * 0\n        \
                                reply(r, {'id': f'{r[\"src\"]}-{number}'})\n";
@@ -119,7 +119,7 @@ mod tests {
         saved.layout.reveal_all_panels();
         let mut state = State::new(run::Playback::new(run), saved);
         state.playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(2_000)));
-        state.apply_action(UiAction::ShowTab(SidePanelTab::Verdict));
+        state.apply_action(Action::ShowTab(SidePanelTab::Verdict));
         state.finish_story();
         state
     }

@@ -68,7 +68,7 @@ impl RunSummary {
         self.chapters = steps()
             .map(|step| SummaryStep {
                 moment: step.moment,
-                told: step.text.clone(),
+                description: step.text.clone(),
                 by_hand: !step.faults.is_empty(),
             })
             .collect();
@@ -98,7 +98,7 @@ pub struct SummaryStep {
     /// The position in the run just after this step's event.
     pub moment: RunPosition,
     /// A sentence that describes the step.
-    pub told: String,
+    pub description: String,
     /// Whether the step is a command that a user issued, such as `crash n1`. The summary offers to replay the run without a step
     /// only if this is true.
     pub by_hand: bool,
@@ -388,7 +388,7 @@ impl State {
     /// Does one frame's work on the run summary.
     /// Returns true if more work remains. While the open run is in the middle of a long seek, it does nothing and returns false.
     pub(crate) fn continue_summarizing_run(&mut self) -> bool {
-        let waits = self.working.is_some();
+        let waits = self.seek_progress.is_some();
         let Some(summary) = self.narration.summary_of_linked_run.as_mut().filter(|_| !waits) else {
             return false;
         };
@@ -497,7 +497,7 @@ impl State {
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
     use sim::ActorId;
     use sim::kit::capitalized;
 
@@ -516,7 +516,7 @@ mod tests {
             .generated_summary()
             .chapters
             .iter()
-            .map(|chapter| chapter.told.as_str())
+            .map(|chapter| chapter.description.as_str())
             .collect()
     }
 
@@ -540,7 +540,7 @@ mod tests {
         // The steps are marked on the timeline, and trying an alternative rewinds to just before the first fault.
         let marks: Vec<(Time, String)> = state.analysis_timeline_markers();
         assert!(marks.iter().map(|(at, _)| *at).eq(summary.chapters.iter().map(|step| step.moment.at)));
-        state.apply_action(UiAction::Tale(actions::RunSummaryAction::RewindBeforeFailureCause));
+        state.apply_action(Action::RunSummary(actions::RunSummaryAction::RewindBeforeFailureCause));
         state.run_frames_until_idle();
         assert_eq!(state.playback.shown_moment().at, Time(Time::millis(1_000).0 - 1));
         let up = |state: &State| {
@@ -551,9 +551,9 @@ mod tests {
                 .is_some_and(|n1| n1.status == sim::view::ActorStatus::Up)
         };
         assert!(up(&state));
-        state.apply_action(UiAction::Do(sim::command::parse_command("crash n3").unwrap()));
+        state.apply_action(Action::Do(sim::command::parse_command("crash n3").unwrap()));
         assert_eq!(state.summary_step_markers().count(), 0, "another way has other steps");
-        state.apply_action(UiAction::Tale(actions::RunSummaryAction::Close));
+        state.apply_action(Action::RunSummary(actions::RunSummaryAction::Close));
         assert!(state.visible_summary().is_none());
     }
 
@@ -565,7 +565,7 @@ mod tests {
             state.run_frames_until_idle();
             let tale = state.visible_summary().unwrap();
             assert_eq!(tale.headline(), failure.title);
-            assert_eq!(tale.cause_sentences().next(), Some(failure.told));
+            assert_eq!(tale.cause_sentences().next(), Some(failure.description));
             let steps = told(&state);
             assert!(!steps.is_empty(), "{}: {steps:?}", failure.title);
             println!("{}\n  {}\n  {}", failure.title, tale.generated_summary().sentence, steps.join("\n  "));
@@ -585,7 +585,7 @@ mod tests {
     #[test]
     fn an_alternative_shows_its_outcome_and_can_be_undone() {
         let mut state = opened(FORGOTTEN, "");
-        state.apply_action(UiAction::Tale(actions::RunSummaryAction::RewindBeforeFailureCause));
+        state.apply_action(Action::RunSummary(actions::RunSummaryAction::RewindBeforeFailureCause));
         state.run_frames_until_idle();
         let run = state.playback.run().clone();
         let words: Vec<String> = state
@@ -597,13 +597,13 @@ mod tests {
             .collect();
         assert_eq!(words[..2], ["Fix the bug", "Skip step A"]);
         for (at, words) in words.iter().enumerate() {
-            state.apply_action(UiAction::Tale(actions::RunSummaryAction::Otherwise(at)));
+            state.apply_action(Action::RunSummary(actions::RunSummaryAction::Otherwise(at)));
             assert!(state.pace.is_playing() && *state.playback.run() != run);
             assert_eq!(
                 state.visible_summary().unwrap().outcome_of_edited_run(&state.playback),
                 EditedRunOutcome::Pending
             );
-            state.apply_action(UiAction::Window(actions::command::Command::GoToEnd));
+            state.apply_action(Action::Menu(actions::command::MenuCommand::GoToEnd));
             state.playback.seek(RunPosition::end_of(run.end));
             state.run_frames_until_idle();
             assert_eq!(
@@ -611,7 +611,7 @@ mod tests {
                 EditedRunOutcome::FailureAvoided,
                 "{words}"
             );
-            state.apply_action(UiAction::Window(actions::command::Command::Undo));
+            state.apply_action(Action::Menu(actions::command::MenuCommand::Undo));
             state.run_frames_until_idle();
             assert_eq!(*state.playback.run(), run);
         }
@@ -622,13 +622,13 @@ mod tests {
         let mut state =
             opened("potholes 1\nlab lock\nset trust_the_network=on\nfor 2s\nshown 2s\n", "&say=Look");
         assert!(state.visible_summary().is_some());
-        state.apply_action(UiAction::Window(actions::command::Command::SearchForViolation));
-        state.apply_action(UiAction::Search(actions::ViolationSearchAction::StartSearch));
+        state.apply_action(Action::Menu(actions::command::MenuCommand::SearchForViolation));
+        state.apply_action(Action::Search(actions::ViolationSearchAction::StartSearch));
         while state.search.is_running() {
             state.tick(0.1);
             testkit::sleep_between_polls();
         }
-        state.apply_action(UiAction::Search(actions::ViolationSearchAction::OpenFoundRun));
+        state.apply_action(Action::Search(actions::ViolationSearchAction::OpenFoundRun));
         assert!(state.visible_summary().is_none(), "the run that was found is another one");
     }
 
@@ -677,13 +677,13 @@ mod tests {
         let mut state = State::new(Playback::open(run), saved);
         state.run_frames_until_idle();
         assert!(state.visible_summary().is_none(), "one's own run is not explained");
-        state.apply_action(UiAction::Tale(actions::RunSummaryAction::EditCaption));
+        state.apply_action(Action::RunSummary(actions::RunSummaryAction::EditCaption));
         state.run_frames_until_idle();
         assert!(
             state.visible_summary().unwrap().writes
                 && told(&state).iter().any(|step| step.contains("n1 crashes"))
         );
-        state.apply_action(UiAction::Tale(actions::RunSummaryAction::Say(
+        state.apply_action(Action::RunSummary(actions::RunSummaryAction::Say(
             "We lost the tea & more".to_owned(),
         )));
         let friend = State::from_link(&state.share_link(), MAX_SUMMARIZED_EVENTS).unwrap();

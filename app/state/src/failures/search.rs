@@ -5,7 +5,7 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use actions::command::Command as Key;
+use actions::command::MenuCommand;
 use actions::text_format::format_count_with_noun;
 use actions::{Answer, Selection, SidePanelTab};
 use lessons::assignment::judge::test_result::{TestFailure, TestOutcome};
@@ -588,8 +588,8 @@ impl State {
             .map(|(_, violation, _)| violation_headline(search.lab(), violation));
         let same_lab = search.base_run.has_same_lab(self.playback.run());
         let layout = &self.saved.layout;
-        let watched = self.page.is_none()
-            && self.home.is_none()
+        let watched = self.overlay.is_none()
+            && self.page.is_none()
             && layout.tab == SidePanelTab::ViolationSearch
             && self.is_inspector_shown();
         let is_open = match self.is_debugging() {
@@ -600,7 +600,7 @@ impl State {
         match found {
             Some(_) if is_in_view && ended && !search.was_opened_early => self.open_found_run(false),
             Some(headline) if is_first && !is_in_view => {
-                let panel = Key::SearchForViolation.entry().label;
+                let panel = MenuCommand::SearchForViolation.entry().label;
                 self.toasts.show_message(format!(
                     "The search found a failure ({headline}). Open “{panel}” to see it"
                 ));
@@ -650,7 +650,7 @@ impl State {
 
     /// Opens the starting run at the moment that shows why the program misses the goal, and explains that as for a named test.
     fn show_missed_goal(&mut self, failure: &TestFailure) {
-        let Some(missed) = failure.open().filter(|_| self.page.is_none() && self.home.is_none()) else {
+        let Some(missed) = failure.open().filter(|_| self.overlay.is_none() && self.page.is_none()) else {
             return;
         };
 
@@ -701,14 +701,14 @@ impl State {
         if self.program_text().is_none() {
             self.lesson = None;
         }
-        (self.home, self.page) = (None, None);
+        (self.page, self.overlay) = (None, None);
         self.selection = Selection::None;
         self.why = None;
         self.rearm_alerts_after_run_edit();
         self.saved.layout.reveal_all_panels();
         self.pause_playback();
         if should_play {
-            self.run_ui_command(Key::Play);
+            self.run_ui_command(MenuCommand::Play);
         }
     }
 }
@@ -717,7 +717,7 @@ impl State {
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
 
     /// A planted bug to search for, and a guarantee that it violates.
     struct Bug {
@@ -754,7 +754,7 @@ mod tests {
 
     fn choose_goal(state: &mut State, bug: &Bug) -> SearchGoal {
         let goal = SearchGoal::parse(state.playback.run(), bug.guarantee).unwrap();
-        state.apply_action(UiAction::Search(actions::ViolationSearchAction::Choose(goal)));
+        state.apply_action(Action::Search(actions::ViolationSearchAction::Choose(goal)));
         goal
     }
 
@@ -770,9 +770,9 @@ mod tests {
         let bug = testkit::pick_by_test_depth(EASY, HARD);
         let mut state = state(&bug, bug.pothole);
         let had = state.playback.run().clone();
-        state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
+        state.apply_action(Action::ShowTab(SidePanelTab::ViolationSearch));
         let goal = choose_goal(&mut state, &bug);
-        state.apply_action(UiAction::Search(actions::ViolationSearchAction::StartSearch));
+        state.apply_action(Action::Search(actions::ViolationSearchAction::StartSearch));
         assert!(state.search.is_running());
         until_ended(&mut state);
         let (found, broken, made) = state
@@ -786,7 +786,7 @@ mod tests {
         assert_eq!(*state.playback.run(), found);
         assert_eq!(state.playback.shown_moment(), RunPosition::end_of(at));
         assert!(state.playback.violation_time_and_event(goal.guarantee_id(state.lab())).is_some());
-        state.apply_action(UiAction::Search(actions::ViolationSearchAction::PlayFoundRun));
+        state.apply_action(Action::Search(actions::ViolationSearchAction::PlayFoundRun));
         let mut frames = 0;
         while state.tick(0.1) {
             frames += 1;
@@ -794,8 +794,8 @@ mod tests {
         }
         assert!(state.playback.shown_moment().at <= at, "{} after {at}", state.playback.shown_moment());
         assert_eq!(state.saved.field_guide.len(), 1);
-        state.apply_action(UiAction::Window(Key::Undo));
-        state.apply_action(UiAction::Window(Key::Undo));
+        state.apply_action(Action::Menu(MenuCommand::Undo));
+        state.apply_action(Action::Menu(MenuCommand::Undo));
         assert_eq!(*state.playback.run(), had, "what was there is a step of undo away");
     }
 
@@ -804,14 +804,14 @@ mod tests {
         let bug = testkit::pick_by_test_depth(EASY, MEDIUM);
         let mut state = state(&bug, bug.pothole);
         let own = state.playback.run().clone();
-        state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
+        state.apply_action(Action::ShowTab(SidePanelTab::ViolationSearch));
         let mut chase = run::search::failure_search::FailureSearch::new(&own, SearchGoal::AnyViolation);
         while chase.smallest_failure().is_none() {
             chase.advance_and_check_done(u64::MAX);
         }
         assert!(!chase.is_shrinking());
         let (first, broken, _) = chase.smallest_failure().unwrap();
-        state.apply_action(UiAction::Search(actions::ViolationSearchAction::StartSearch));
+        state.apply_action(Action::Search(actions::ViolationSearchAction::StartSearch));
         // Stands in for the background search, so that the test does not depend on its timing.
         let search = state.search.latest_search.as_mut().unwrap();
         search.status = FailureSearchStatus {
@@ -829,19 +829,19 @@ mod tests {
         let (small, smaller, _) =
             state.search.latest_search().and_then(ViolationSearch::smallest_failing_run).unwrap();
         assert!(small == state.playback.run() && *small != first, "{broken:?} {smaller:?}");
-        state.apply_action(UiAction::Window(Key::Undo));
+        state.apply_action(Action::Menu(MenuCommand::Undo));
         assert_eq!(*state.playback.run(), own);
     }
 
     #[test]
     fn an_unsuccessful_search_reports_its_attempts_and_can_be_stopped() {
         let mut state = state(&MEDIUM, "nodes=3");
-        state.apply_action(UiAction::Search(actions::ViolationSearchAction::StartSearch));
+        state.apply_action(Action::Search(actions::ViolationSearchAction::StartSearch));
         while state.search.latest_search().is_some_and(|search| search.status.tried.0 < 3) {
             state.tick(0.1);
             testkit::sleep_between_polls();
         }
-        state.apply_action(UiAction::Search(actions::ViolationSearchAction::StopSearch));
+        state.apply_action(Action::Search(actions::ViolationSearchAction::StopSearch));
         until_ended(&mut state);
         let search = state.search.latest_search().unwrap();
         assert!(search.was_stopped() && search.smallest_failing_run().is_none());
@@ -857,10 +857,10 @@ mod tests {
     fn changing_a_setting_or_the_goal_restarts_the_search() {
         let bug = testkit::pick_by_test_depth(EASY, HARD);
         let mut state = state(&bug, "nodes=3");
-        state.apply_action(UiAction::Search(actions::ViolationSearchAction::StartSearch));
+        state.apply_action(Action::Search(actions::ViolationSearchAction::StartSearch));
         state.tick(0.1);
         assert!(state.search.is_running());
-        state.apply_action(UiAction::Edit(actions::RunEdit::Parameter(bug.pothole.to_owned())));
+        state.apply_action(Action::Edit(actions::RunEdit::Parameter(bug.pothole.to_owned())));
         let goal = choose_goal(&mut state, &bug);
         until_ended(&mut state);
         let (found, broken, _) = state

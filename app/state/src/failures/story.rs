@@ -73,7 +73,7 @@ impl State {
             told.kind == harm.kind && told.witnesses.is_empty() && !harm.witnesses.is_empty()
         });
         // Until a run has been replayed and checked, the harm may still be that of the previous run.
-        let is_settled = self.working.is_none() && self.playback.seek_target().is_none();
+        let is_settled = self.seek_progress.is_none() && self.playback.seek_target().is_none();
         let has_moved = is_settled && told.zip(harm).is_some_and(|(told, harm)| told.event != harm.event);
         if has_new_proof || has_moved || self.story().is_none() {
             self.narration.story_of_open_run = harm.and_then(|harm| start_story(self.playback.run(), harm));
@@ -144,7 +144,7 @@ impl State {
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::{ComparisonAction, UiAction};
+    use actions::{Action, ComparisonAction};
 
     #[test]
     fn a_problem_stays_open_when_the_rerun_of_its_story_is_opened() {
@@ -191,7 +191,7 @@ mod tests {
         let mut state = State::new(run::Playback::open(run), saved);
         state.run_frames_until_idle();
         assert!(state.story().is_none(), "no story is built until the verdict is open");
-        state.apply_action(UiAction::ShowTab(SidePanelTab::Verdict));
+        state.apply_action(Action::ShowTab(SidePanelTab::Verdict));
         while state.story().is_none() {
             assert!(state.tick(0.0));
         }
@@ -200,7 +200,7 @@ mod tests {
         state.run_frames_until_idle();
         let story = state.story().unwrap().story().clone();
         let step = story.steps.iter().find(|step| step.text.contains("receives “ok”")).unwrap();
-        state.apply_action(UiAction::Seek(step.moment));
+        state.apply_action(Action::Seek(step.moment));
         state.run_frames_until_idle();
         assert_eq!((state.playback.shown_moment(), state.playback.harm()), (step.moment, None));
         assert_eq!(
@@ -210,16 +210,16 @@ mod tests {
         assert_eq!(state.story().map(StoryBuilder::story), Some(&story));
 
         let fix = story.fix.unwrap();
-        state.apply_action(UiAction::Beside(ComparisonAction::Compare(state.fix_variation().unwrap())));
+        state.apply_action(Action::Comparison(ComparisonAction::Compare(state.fix_variation().unwrap())));
         assert!(state.is_comparing_with_fix());
-        state.apply_action(UiAction::Beside(ComparisonAction::ToDifference(fix.diverges_at)));
+        state.apply_action(Action::Comparison(ComparisonAction::ToDifference(fix.diverges_at)));
         state.run_frames_until_idle();
         assert_eq!(
             state.beside.as_ref().unwrap().first_trace_difference().map(|it| it.at),
             Some(fix.diverges_at)
         );
 
-        state.apply_action(UiAction::Do(sim::command::parse_command("crash n3").unwrap()));
+        state.apply_action(Action::Do(sim::command::parse_command("crash n3").unwrap()));
         assert!(state.story().is_none(), "it is the story of another run");
     }
 }

@@ -39,7 +39,7 @@ mod tests {
 
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::{RunSummaryAction, SidePanelTab, UiAction, ViolationSearchAction};
+    use actions::{Action, RunSummaryAction, SidePanelTab, ViolationSearchAction};
 
     const PAID_TWICE: &str = include_str!("../../gallery/paid-twice.txt");
 
@@ -62,15 +62,15 @@ mod tests {
         settle(&mut state);
         let first = state.shown_scene().unwrap().marks[0].moment.unwrap();
 
-        state.apply_action(UiAction::Seek(first));
+        state.apply_action(Action::Seek(first));
         settle(&mut state);
         assert!(state.shown_scene().is_some() && state.playback.shown_moment() == first);
 
-        state.apply_action(UiAction::Tale(RunSummaryAction::RewindBeforeFailureCause));
+        state.apply_action(Action::RunSummary(RunSummaryAction::RewindBeforeFailureCause));
         settle(&mut state);
         assert!(state.is_scene_covered());
 
-        state.apply_action(UiAction::Do(sim::command::parse_command("crash n3").unwrap()));
+        state.apply_action(Action::Do(sim::command::parse_command("crash n3").unwrap()));
         settle(&mut state);
         assert!(state.scene().is_none(), "its marks are events of another run");
     }
@@ -78,7 +78,7 @@ mod tests {
     #[test]
     fn a_failure_made_by_hand_offers_its_scene_but_keeps_the_workbench() {
         let mut state = workbench(Playback::open(Run::parse(PAID_TWICE, catalog::LABS).unwrap()));
-        state.apply_action(UiAction::ShowTab(SidePanelTab::Verdict));
+        state.apply_action(Action::ShowTab(SidePanelTab::Verdict));
         settle(&mut state);
         assert!(state.is_scene_covered());
     }
@@ -90,13 +90,13 @@ mod tests {
         run.end = sim::Time::millis(2_000);
         let mut state = workbench(Playback::new(run));
         state.wide = true;
-        state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
-        state.apply_action(UiAction::Search(ViolationSearchAction::StartSearch));
+        state.apply_action(Action::ShowTab(SidePanelTab::ViolationSearch));
+        state.apply_action(Action::Search(ViolationSearchAction::StartSearch));
         while state.search.is_running() {
             state.tick(0.0);
             testkit::sleep_between_polls();
         }
-        state.apply_action(UiAction::Search(ViolationSearchAction::OpenFoundRun));
+        state.apply_action(Action::Search(ViolationSearchAction::OpenFoundRun));
         settle(&mut state);
         assert!(state.shown_scene().is_some());
     }

@@ -6,8 +6,8 @@ pub mod address;
 pub mod editor;
 pub mod examples;
 
-use actions::command::Command;
-use actions::{AppPage, HistoryEditorAction, UiAction};
+use actions::command::MenuCommand;
+use actions::{Action, AppPage, HistoryEditorAction};
 use lessons::history_editor::{Freedom, Goal, History, Model, Setup};
 use lessons::{LessonStep, StepPhase};
 
@@ -53,12 +53,12 @@ impl State {
     /// The editor of the page, if that page is shown.
     pub fn shown_history_page(&self) -> Option<&HistoryEditor> {
         let page = &self.history_editor_page;
-        page.editor.as_deref().filter(|_| page.is_open && self.home.is_some())
+        page.editor.as_deref().filter(|_| page.is_open && self.page.is_some())
     }
 
     /// The editor that takes the cluster's place in the open lesson, if there is one.
     pub(crate) fn shown_history_task(&self) -> Option<&HistoryEditor> {
-        let is_covered = self.home.is_some() || self.history.is_some();
+        let is_covered = self.page.is_some() || self.history.is_some();
         let open = self.lesson.as_ref().filter(|open| open.reading.is_none() && !is_covered)?;
         Some(&open.history_attempt.as_ref()?.editor)
     }
@@ -68,12 +68,12 @@ impl State {
     }
 
     /// The action that a window command stands for while an editor is shown.
-    pub fn history_editor_shortcut(&self, command: Command) -> Option<HistoryEditorAction> {
-        self.shown_history_editor().filter(|_| self.page.is_none())?;
+    pub fn history_editor_shortcut(&self, command: MenuCommand) -> Option<HistoryEditorAction> {
+        self.shown_history_editor().filter(|_| self.overlay.is_none())?;
         match command {
-            Command::Undo => Some(HistoryEditorAction::Undo),
-            Command::Redo => Some(HistoryEditorAction::Redo),
-            Command::CopyLink => Some(HistoryEditorAction::CopyLink),
+            MenuCommand::Undo => Some(HistoryEditorAction::Undo),
+            MenuCommand::Redo => Some(HistoryEditorAction::Redo),
+            MenuCommand::CopyLink => Some(HistoryEditorAction::CopyLink),
             _ => None,
         }
     }
@@ -87,7 +87,7 @@ impl State {
     /// Opens the editor's page with the link's history. If the link has none, the page keeps its own.
     pub(super) fn open_history_link(&mut self, link: &str) -> Result<(), String> {
         if !downloads::are_downloaded_texts_ready() {
-            self.defer_until_downloaded(UiAction::OpenText(link.to_owned()));
+            self.defer_until_downloaded(Action::OpenText(link.to_owned()));
             return Ok(());
         }
 

@@ -152,7 +152,7 @@ mod tests {
     use super::*;
     use crate::AppShellRequest;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
 
     const LESSON: &str = "---\ntitle: Old\nlab: raft 1\n---\n## One {#one}\nLook.\nfirst: wait 500ms\ndo: crash n1\n\
                           until: down(n1)\n## Two {#two}\nAgain.\ndo: restart n1\nuntil: up(n1)\n";
@@ -202,7 +202,7 @@ mod tests {
             let again = visit(state.to_saved_state(), link, &[("a.md", &corrected)]);
             assert_eq!(place(&again), ("New", "two"), "{link}");
             assert_eq!(
-                (again.saved_program_draft(), again.home.is_some()),
+                (again.saved_program_draft(), again.page.is_some()),
                 (Some("# mine"), link.is_empty())
             );
             assert!(again.saved.progress["a.md"].done.contains("one"));
@@ -248,7 +248,7 @@ mod tests {
         let copy = state.assignment.as_ref().unwrap().link_param_for("ada", &["3".to_owned()]);
         state.set_assignment_from_params(Some(&format!("&{copy}")));
         state.run_frames_until_idle();
-        state.apply_action(UiAction::Do(sim::command::parse_command("crash n1").unwrap()));
+        state.apply_action(Action::Do(sim::command::parse_command("crash n1").unwrap()));
         state.run_frames_until_idle();
         let address = state.remember_url_fragment().unwrap();
         // Returns whether the edit arrived, the answers, and the number of commands.

@@ -4,7 +4,7 @@
 //! of it, so it can be written by hand:
 //! `#2…&present&show=logs&stop=1.2s The leader is cut off&stop=3s The others choose a new one`.
 
-use actions::command::Command as Key;
+use actions::command::MenuCommand;
 use actions::{CHARTS_TAB_ID, OVERVIEW_TAB_ID, WindowLayoutMode};
 use lessons::session::lecture::Lecture as LessonLecture;
 use run::Run;
@@ -147,7 +147,7 @@ impl State {
     fn resolve_lower_panel_views(&mut self, view_names: Option<&str>) -> (Option<String>, bool) {
         let Some(view_names) = view_names else { return (None, true) };
         let titles: Vec<&'static str> =
-            self.displayed_view().strips.iter().map(|strip| strip.title).collect();
+            self.displayed_view().state_panels.iter().map(|strip| strip.title).collect();
         let (mut strip, mut time) = (None, false);
         for part in view_names.split([',', ' ']).filter(|part| !part.is_empty()) {
             let name = to_kebab_case(part);
@@ -249,7 +249,7 @@ impl State {
             actions::LectureAction::PlayToNextPausePoint => match next {
                 Some(stop) if self.pace.is_playing() => self.seek(RunPosition::end_of(stop)),
                 _ if self.is_playback_at_end() => {}
-                _ => self.run_ui_command(Key::PlayOrPause),
+                _ => self.run_ui_command(MenuCommand::PlayOrPause),
             },
             actions::LectureAction::GoToPreviousPausePoint => {
                 let shown = self.position_after_pending_seek();
@@ -286,7 +286,7 @@ impl State {
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
 
     const STOPS: &str = "&stop=2s n2 is gone & nobody minds&stop=1s%20Three agree";
 
@@ -301,7 +301,7 @@ mod tests {
     }
 
     fn press(state: &mut State, request: actions::LectureAction) {
-        state.apply_action(UiAction::Lecture(request));
+        state.apply_action(Action::Lecture(request));
         while state.tick(0.1) {}
     }
 
@@ -335,7 +335,7 @@ mod tests {
             assert_eq!(seen(&state), step);
         }
         // A second press jumps to the stop.
-        state.apply_action(UiAction::Lecture(actions::LectureAction::PlayToNextPausePoint));
+        state.apply_action(Action::Lecture(actions::LectureAction::PlayToNextPausePoint));
         state.tick(0.01);
         press(&mut state, actions::LectureAction::PlayToNextPausePoint);
         assert_eq!(seen(&state), steps[0]);
@@ -346,9 +346,9 @@ mod tests {
         again.open_startup_link(&address, true);
         again.run_frames_until_idle();
         assert_eq!((seen(&again), again.next_lecture_stop()), (steps[0], Some(Time::millis(2_000))));
-        state.apply_action(UiAction::Do(sim::command::parse_command("crash n3").unwrap()));
+        state.apply_action(Action::Do(sim::command::parse_command("crash n3").unwrap()));
         assert_eq!(state.current_lecture_caption(), "");
-        state.apply_action(UiAction::Stage(WindowLayoutMode::AllPanels));
+        state.apply_action(Action::SetLayout(WindowLayoutMode::AllPanels));
         assert!(!state.has_lecture_stops() && !state.url_fragment().unwrap().contains("stop="));
     }
 

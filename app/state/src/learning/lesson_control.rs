@@ -1,6 +1,6 @@
 //! How an open lesson drives the window: starting and resuming it, pausing for it, and showing the panels that it introduces.
 
-use actions::{ComparisonAction, ComparisonVariation, LessonAction, Selection, SidePanelTab, UiAction};
+use actions::{Action, ComparisonAction, ComparisonVariation, LessonAction, Selection, SidePanelTab};
 use lessons::StepPhaseChange;
 use lessons::format::file::StepAction;
 use sim::ActorId;
@@ -105,7 +105,7 @@ impl State {
 
     pub(crate) fn begin_lesson(&mut self, name: &str) {
         if crate::storage::deferred::is_lesson_text_missing(name, self.saved.folder.as_ref()) {
-            return self.defer_until_downloaded(UiAction::Lesson(LessonAction::Begin(name.to_owned())));
+            return self.defer_until_downloaded(Action::Lesson(LessonAction::Begin(name.to_owned())));
         }
         let begun = match lessons::library::step_references::split_lesson_and_step(name) {
             (_, Some(_)) => self.saved.resume_lesson(name, 0),

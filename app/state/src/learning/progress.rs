@@ -1,6 +1,6 @@
 //! A learner's progress in lessons: which are finished, where each reopens, and the scores of exercises and reviews.
 
-use actions::{LessonAction, UiAction, WindowLayoutMode};
+use actions::{Action, LessonAction, WindowLayoutMode};
 use lessons::{Lesson, LessonHandle, StepPhase};
 use run::Playback;
 use serde::{Deserialize, Serialize};
@@ -162,7 +162,7 @@ impl State {
     pub(super) fn offer_later_step(&mut self) {
         let (Some(open), Some(step)) = (&self.lesson, self.later_step_to_reopen()) else { return };
         if self.stage == WindowLayoutMode::AllPanels {
-            let reopen = UiAction::Lesson(LessonAction::Begin(open.lesson_id().to_owned()));
+            let reopen = Action::Lesson(LessonAction::Begin(open.lesson_id().to_owned()));
             let text = format!("You left this lesson at step {}.", step + 1);
             self.toasts.show_with_buttons(text, vec![("Go there", reopen)]);
         }

@@ -22,7 +22,7 @@ pub struct ShoppingListItem {
     /// The written value.
     pub text: String,
     /// A label for the write's outcome as the client knows it, such as "ok", "failed" or "missing". Empty on a node's list.
-    pub told: &'static str,
+    pub response: &'static str,
     /// Whether the write was acknowledged but the item is no longer stored.
     pub gone: bool,
 }
@@ -88,7 +88,7 @@ pub fn build_shopping_lists(
         .filter_map(|item| ShoppingListWrite::from_operation(item, operations, now))
         .collect();
     let mut lists: Vec<ShoppingList> = Vec::new();
-    for row in view.strips.first().into_iter().flat_map(|strip| strip.rows()) {
+    for row in view.state_panels.first().into_iter().flat_map(|strip| strip.rows()) {
         let is_stored =
             |written: &&ShoppingListWrite| row.cells.iter().any(|cell| *cell.text == *written.value);
         let here = written.iter().filter(is_stored).map(|item| (item, false));
@@ -99,7 +99,7 @@ pub fn build_shopping_lists(
         let gone = had.filter(|item| !is_stored(item)).map(|item| (item, true));
         let words = here.chain(gone).map(|(item, gone)| ShoppingListItem {
             text: item.value.clone(),
-            told: "",
+            response: "",
             gone,
         });
         lists.push(ShoppingList { actor: row.actor, words: words.collect() });
@@ -107,7 +107,7 @@ pub fn build_shopping_lists(
     let is_stored = |text: &str| lists.iter().flat_map(|list| &list.words).any(|w| w.text == text && !w.gone);
     let told = written.iter().map(|item| ShoppingListItem {
         text: item.value.clone(),
-        told: item.response_label,
+        response: item.response_label,
         gone: item.response_label == "ok" && !is_stored(&item.value),
     });
     let told = ShoppingList { actor: reader, words: told.collect() };
@@ -144,7 +144,7 @@ mod tests {
         let lists =
             build_shopping_lists(playback.view(), &playback.timeline().operations, ActorId::client(1));
         let word = |word: &ShoppingListItem| {
-            format!(" {}{}{}", if word.gone { "-" } else { "" }, word.text, word.told)
+            format!(" {}{}{}", if word.gone { "-" } else { "" }, word.text, word.response)
         };
         lists
             .iter()

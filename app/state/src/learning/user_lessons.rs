@@ -282,7 +282,7 @@ impl State {
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
 
     fn text(title: &str, node: &str) -> String {
         format!(
@@ -297,8 +297,8 @@ mod tests {
 
     /// Skips a step. That takes two presses, because the first shows the step's outcome.
     fn skip(state: &mut State) {
-        state.apply_action(UiAction::Lesson(actions::LessonAction::NextStep));
-        state.apply_action(UiAction::Lesson(actions::LessonAction::NextStep));
+        state.apply_action(Action::Lesson(actions::LessonAction::NextStep));
+        state.apply_action(Action::Lesson(actions::LessonAction::NextStep));
     }
 
     #[test]
@@ -312,17 +312,17 @@ mod tests {
         assert_eq!(open(&state), ("a.md", 0));
         skip(&mut state);
         assert_eq!(open(&state), ("a.md", 1));
-        state.apply_action(UiAction::Lesson(actions::LessonAction::PreviousStep));
-        state.apply_action(UiAction::Do(sim::command::parse_command("crash n1").unwrap()));
-        state.apply_action(UiAction::Lesson(actions::LessonAction::NextStep));
+        state.apply_action(Action::Lesson(actions::LessonAction::PreviousStep));
+        state.apply_action(Action::Do(sim::command::parse_command("crash n1").unwrap()));
+        state.apply_action(Action::Lesson(actions::LessonAction::NextStep));
         assert!(state.saved.progress["a.md"].done.contains("one"));
         // The next visit resumes at that step, and the last step leads to the next lesson.
         let mut again = State::restore(SavedState::from_json(&state.to_saved_state().to_json()).unwrap());
         assert_eq!(open(&again), ("a.md", 1));
-        again.apply_action(UiAction::Do(sim::command::parse_command("restart n1").unwrap()));
+        again.apply_action(Action::Do(sim::command::parse_command("restart n1").unwrap()));
         let main = again.lesson.as_ref().unwrap().main(&again.saved).unwrap();
         assert_eq!(main.words, "Next: B");
-        again.apply_action(UiAction::Lesson(main.ask));
+        again.apply_action(Action::Lesson(main.ask));
         assert_eq!(open(&again), ("b.md", 0));
     }
 

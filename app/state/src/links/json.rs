@@ -53,7 +53,7 @@ impl State {
         json!({
             "schema": 1,
             "first": self.is_welcome_screen(),
-            "home": self.home.is_some(),
+            "home": self.page.is_some(),
             "run": {
                 "lab": run.lab_id(),
                 "seed": run.seed,

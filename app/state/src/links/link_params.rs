@@ -29,7 +29,7 @@ pub use super::percent_encoding::percent_encode;
 use super::problem_address::ProblemAddress;
 use super::view::View;
 use crate::{AppShellRequest, State};
-use actions::command::Command as Key;
+use actions::command::MenuCommand;
 use actions::{ComparisonVariation, SidePanelTab, WindowLayoutMode};
 
 /// The maximum number of frames that [`State::run_frames_until_idle`] runs before it gives up and leaves partial results.
@@ -200,7 +200,7 @@ impl State {
         let caption = linked.say.unwrap_or_default();
         self.open_lecture(linked.lecture, &caption, linked.run.is_some());
         if linked.play {
-            self.run_ui_command(Key::Play);
+            self.run_ui_command(MenuCommand::Play);
         }
     }
 
@@ -333,7 +333,7 @@ mod tests {
     use crate::learning::lesson::ActiveLesson;
     use crate::problems::assignment::assignment_link_params;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
     use run::{Playback, Run};
     use sim::RunPosition;
 
@@ -363,13 +363,13 @@ mod tests {
     fn the_address_restores_the_view() {
         let mut state = lab();
         assert_eq!(state.url_fragment(), Some(state.playback.shareable_link() + "&screen=workbench"));
-        state.apply_action(UiAction::Beside(actions::ComparisonAction::Compare(
+        state.apply_action(Action::Comparison(actions::ComparisonAction::Compare(
             ComparisonVariation::Setting("nodes=3".to_owned()),
         )));
         let words = assignment_link_params(
             &Assignment::from_legacy_link_fields("Crash it", "down(n2)", Some(1), None).unwrap(),
         );
-        state.apply_action(UiAction::Assign(Some(words)));
+        state.apply_action(Action::Assign(Some(words)));
         state.run_frames_until_idle();
         let other = State::from_link(&state.url_fragment().unwrap(), u64::MAX).unwrap();
         assert_eq!(
@@ -385,7 +385,7 @@ mod tests {
         assert!(Run::from_link(&state.url_fragment().unwrap(), catalog::LABS).is_ok());
 
         let mut state = lab();
-        state.apply_action(UiAction::Lesson(actions::LessonAction::Begin("leader-nobody-hears".to_owned())));
+        state.apply_action(Action::Lesson(actions::LessonAction::Begin("leader-nobody-hears".to_owned())));
         state.run_frames_until_idle();
         let address = state.url_fragment().unwrap();
         assert!(address.ends_with("&lesson=leader-nobody-hears.1"), "{address}");

@@ -295,7 +295,7 @@ impl State {
 
     /// Opens the link's tab once the run has reached the link's moment, because some tabs do not exist before then.
     pub(crate) fn finish_opening_link(&mut self) {
-        let has_arrived = self.working.is_none() && !self.is_looking_for_failure();
+        let has_arrived = self.seek_progress.is_none() && !self.is_looking_for_failure();
         let Some(view) = self.linkable_view_state.arriving.take_if(|_| has_arrived) else { return };
         let Some(name) = &view.tab else { return };
         let Some(id) = self.find_view(name) else {

@@ -6,7 +6,7 @@ mod table;
 
 use actions::moves::{Effects, Table};
 use actions::text_format::capitalize_first;
-use actions::{Selection, SidePanelTab, UiAction};
+use actions::{Action, Selection, SidePanelTab};
 use run::moves::{Board, Granularity, ModeCommand, Move, MoveKind, PlayedMove, Preview};
 use run::pictures::diagram::DiagramSpec;
 use run::pictures::scene::{BoardSpec, Figure, FigureContent, Scene};
@@ -134,13 +134,13 @@ impl State {
     }
 
     /// How to take back the last move shown. One that came with a link, or that others follow, is no edit to undo, so this rewinds.
-    pub fn undo_move_action(&self) -> Option<UiAction> {
+    pub fn undo_move_action(&self) -> Option<Action> {
         let last = self.own_moves().last()?;
         if self.playback.next_undo_label().is_some() && !self.playback.is_showing_past() {
-            return Some(UiAction::Window(actions::command::Command::Undo));
+            return Some(Action::Menu(actions::command::MenuCommand::Undo));
         }
         let previous = self.playback.trace().event(EventId(last.event.0.checked_sub(1)?))?;
-        Some(UiAction::Seek(RunPosition::end_of(previous.at)))
+        Some(Action::Seek(RunPosition::end_of(previous.at)))
     }
 
     /// Whether the stage shows the board outside a lesson.
@@ -167,7 +167,7 @@ impl State {
             self.moves.scene = None;
             return;
         }
-        if self.working.is_some() || self.moves.moment == Some(moment) {
+        if self.seek_progress.is_some() || self.moves.moment == Some(moment) {
             return;
         }
 
@@ -208,7 +208,7 @@ impl State {
         let operations = playback.timeline().operations.iter();
         let operations = operations.filter(|operation| operation.invoked_by < playback.shown_event_count());
         let recent = operations.filter(|operation| operation.completed_by.is_none_or(|event| event >= since));
-        let receivers = playback.view().flights.iter().map(|flight| flight.to);
+        let receivers = playback.view().in_flight.iter().map(|flight| flight.to);
         let active: SortedSet<ActorId> = recent.map(|operation| operation.client).chain(receivers).collect();
         let lanes = playback.view().actors.iter().filter(|actor| {
             let is_running_node = actor.id.is_node() && actor.status != ActorStatus::NotStarted;
@@ -234,7 +234,7 @@ impl State {
 
     /// Computes the cards again if the moment or the rules have changed. Call it after updating the scene.
     pub(super) fn update_move_table(&mut self) {
-        if self.working.is_some() {
+        if self.seek_progress.is_some() {
             return;
         }
         let spec = self.scene().and_then(board_spec).filter(|_| self.playback.is_taking_moves());
@@ -360,7 +360,7 @@ impl State {
 
         let effects = self.effects_of(&command, "Violation");
         let message = effects.as_ref().and_then(|(preview, _)| preview.message);
-        let flight = self.playback.view().flights.iter().find(|flight| Some(flight.id) == message);
+        let flight = self.playback.view().in_flight.iter().find(|flight| Some(flight.id) == message);
         let label = flight.map(|flight| flight.label.clone());
         let before = self.playback.shown_event_count();
         if let Err(error) = self.playback.issue_command(command) {

@@ -108,7 +108,7 @@ pub(super) fn listed(commands: &[Command], client: ActorId, playback: &Playback)
 
     let mut requests = Vec::new();
     for (index, command) in commands.iter().enumerate() {
-        let Command::Verb { verb, who, words } = command else { continue };
+        let Command::LabCommand { verb, who, words } = command else { continue };
         let earlier = commands[..index].iter().filter(|other| *other == command).count();
         if who.actor() != Some(client)
             || played().filter(|timed| timed.command == *command).count() != earlier

@@ -117,7 +117,7 @@ impl Dealer<'_> {
 
     /// The term, view or epoch that a message's sender was in when it sent the message.
     fn version_of(&self, message: &Message) -> Option<u64> {
-        let story = &self.playback.trace().story;
+        let story = &self.playback.trace().timeline;
         let sent_by = story.arrow(message.id)?.sent_by;
         let states = &story.lane(message.from)?.bands;
         match states[..states.partition_point(|period| period.event <= sent_by)].last()?.state {

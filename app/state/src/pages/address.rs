@@ -3,7 +3,7 @@
 use super::core_course::WEEK_COUNT;
 use crate::State;
 use crate::problems::practice::ProblemKind;
-use actions::{AppPage, UiAction};
+use actions::{Action, AppPage};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Page {
@@ -86,8 +86,8 @@ impl Page {
         ADDRESSES.iter().find(|(listed, _)| *listed == address).map(|(_, page)| *page)
     }
 
-    pub fn open_action(self) -> UiAction {
-        UiAction::OpenText(format!("#{}", self.address()))
+    pub fn open_action(self) -> Action {
+        Action::OpenText(format!("#{}", self.address()))
     }
 }
 
@@ -95,7 +95,7 @@ impl State {
     /// The page that is shown in place of the run, if any.
     pub fn shown_page(&self) -> Option<Page> {
         let is_covered = self.history.is_some() || self.shown_history_page().is_some();
-        self.home.filter(|_| !is_covered).map(|home| self.page_for(home))
+        self.page.filter(|_| !is_covered).map(|home| self.page_for(home))
     }
 
     /// The page that `home` stands for. [`AppPage`] is released, so it cannot name the newer pages and sections.
@@ -182,12 +182,12 @@ mod tests {
         }
         let problem = opened("problem=two-bullies");
         assert_eq!(
-            (title(&problem), problem.home),
+            (title(&problem), problem.page),
             (find("two-bullies").unwrap().assignment.title.clone(), None)
         );
 
         let lesson = opened("lesson=undoing.1");
-        assert_eq!((lesson.home, lesson.lesson.unwrap().lesson_id()), (None, "undoing"));
+        assert_eq!((lesson.page, lesson.lesson.unwrap().lesson_id()), (None, "undoing"));
         assert_eq!(opened("present").stage, actions::WindowLayoutMode::Presentation);
         assert_eq!(opened("embed").stage, actions::WindowLayoutMode::Embedded);
         assert_eq!(Page::from_link("#resume=labs"), None);

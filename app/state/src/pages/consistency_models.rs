@@ -144,7 +144,7 @@ mod tests {
     use super::*;
     use crate::learning::lesson::ActiveLesson;
     use crate::storage::saved_state::SavedState;
-    use actions::{AppPage, UiAction};
+    use actions::{Action, AppPage};
     use check::check::model_map::ModelStatus;
 
     fn finish(state: &mut State) {
@@ -157,14 +157,14 @@ mod tests {
         let mut state = State::new(Playback::new(solved.run().clone()), SavedState::default());
         state.playback.jump_to(sim::RunPosition::end_of(state.playback.run().end));
         assert!(state.model_status_map().is_none(), "nobody asked yet");
-        state.apply_action(UiAction::Open(Some(AppPage::ConsistencyModels)));
+        state.apply_action(Action::Open(Some(AppPage::ConsistencyModels)));
         finish(&mut state);
         assert_eq!(state.model_check_progress(), 1.0);
         assert_eq!(state.displayed_history_kind(), OperationGranularity::SingleObjectOperations);
         let map = state.model_status_map().unwrap();
         assert_eq!(map.entry(Model::Linearizable).standing, ModelStatus::Violated);
         assert_eq!(map.entry(Model::StrictSerializable).standing, ModelStatus::Violated);
-        state.apply_action(UiAction::Models(actions::ConsistencyMapAction::Choose(Model::Linearizable)));
+        state.apply_action(Action::Models(actions::ConsistencyMapAction::Choose(Model::Linearizable)));
         let proof = state.selected_model_counterexample();
         assert!(proof.len() > 1);
         let operations = &state.playback.timeline().operations;
@@ -187,11 +187,11 @@ mod tests {
     fn a_lab_without_a_checker_gets_a_map_from_its_guarantees() {
         let mut state =
             State::new(Playback::new(run::Run::new(catalog::lab("2pc").unwrap())), SavedState::default());
-        state.apply_action(UiAction::Open(Some(AppPage::ConsistencyModels)));
+        state.apply_action(Action::Open(Some(AppPage::ConsistencyModels)));
         finish(&mut state);
         assert_eq!(state.displayed_history_kind(), OperationGranularity::Transactions);
         assert!(state.model_status_map().is_some());
-        state.apply_action(UiAction::Models(actions::ConsistencyMapAction::Show(
+        state.apply_action(Action::Models(actions::ConsistencyMapAction::Show(
             OperationGranularity::SingleObjectOperations,
         )));
         assert_eq!(state.displayed_history_kind(), OperationGranularity::SingleObjectOperations);

@@ -134,7 +134,7 @@ impl FiguresPageState {
 /// Returns the choices for how many simulation runs to use when reproducing `figure` from a paper. The last is the lab's full
 /// count, and up to two smaller ones before it give a quick approximation. Empty if the figure needs no simulation.
 pub fn run_count_options(figure: &Figure) -> Vec<u64> {
-    match figure.ours {
+    match figure.simulated {
         FigureReproductionMethod::Distribution { seeds, .. }
         | FigureReproductionMethod::Along { seeds, .. } => {
             let mut offered: Vec<u64> = [30, 200].into_iter().filter(|runs| *runs < seeds).collect();
@@ -251,7 +251,7 @@ mod tests {
     use super::*;
     use crate::State;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
     use run::Playback;
     use sim::Time;
 
@@ -262,7 +262,7 @@ mod tests {
     }
 
     fn apply(state: &mut State, action: actions::FiguresAction) {
-        state.apply_action(UiAction::Figures(action));
+        state.apply_action(Action::Figures(action));
     }
 
     #[test]

@@ -91,7 +91,7 @@ pub struct GalleryEntry {
     /// The title, which names the failure and the system.
     pub title: &'static str,
     /// A short description of what happens in the run.
-    pub told: &'static str,
+    pub description: &'static str,
     /// The incident report or paper that describes the failure.
     pub source: &'static str,
     /// How the failure shows in the run: as a violated guarantee, or as a metric that crosses a threshold.
@@ -150,7 +150,7 @@ impl GalleryEntry {
             (line("also: "), line("topics: "), line("result: "));
         Some(GalleryEntry {
             title,
-            told,
+            description: told,
             source,
             outcome,
             also,
@@ -207,7 +207,7 @@ impl GalleryEntry {
     /// Returns up to three lines: the failure's title, its description and any note on how the run differs from the real system.
     fn caption(&self) -> String {
         let caveat = self.source.find("This run ").map_or("", |offset| &self.source[offset..]);
-        format!("{}\n{}\n{caveat}", self.title, self.told).trim_end().to_owned()
+        format!("{}\n{}\n{caveat}", self.title, self.description).trim_end().to_owned()
     }
 }
 
@@ -333,13 +333,13 @@ mod tests {
         while !execution.poll_run_ended(1_000_000) {}
         let counted = "n1 commits entry 2 of term 1 in term 3 just by counting replicas";
         let mut facts = execution.trace().facts.iter();
-        assert!(facts.any(|fact| fact.matters && fact.sentence.to_string().starts_with(counted)));
+        assert!(facts.any(|fact| fact.is_key_event && fact.sentence.to_string().starts_with(counted)));
     }
 
     #[test]
     fn every_failure_is_fully_described_and_a_link_plays_to_the_violation() {
         for failure in all_gallery_failures() {
-            assert!(failure.told.ends_with('.') && failure.source.ends_with('.'), "{}", failure.title);
+            assert!(failure.description.ends_with('.') && failure.source.ends_with('.'), "{}", failure.title);
             assert!(!failure.symptom_label().is_empty(), "{}: add a line `result:`", failure.title);
         }
         let failure = all_gallery_failures()

@@ -6,7 +6,7 @@
 mod convert;
 mod messages;
 
-use actions::command::Command as Key;
+use actions::command::MenuCommand;
 use actions::{AppPage, Selection};
 use check::isolation::lattice::OperationGranularity;
 use check::names::Guarantee;
@@ -225,20 +225,23 @@ impl ImportedHistorySession {
 
     /// Applies a playback command, such as play, pause or step, to the imported history. Other commands are ignored. `Key` is an
     /// alias for the UI command type, not a keyboard key.
-    pub(crate) fn handle_playback_command(&mut self, command: Key) {
+    pub(crate) fn handle_playback_command(&mut self, command: MenuCommand) {
         match command {
-            Key::PlayOrPause if self.is_playing => self.is_playing = false,
-            Key::PlayOrPause | Key::Play => {
+            MenuCommand::PlayOrPause if self.is_playing => self.is_playing = false,
+            MenuCommand::PlayOrPause | MenuCommand::Play => {
                 if self.playhead_position.at >= self.timeline_data.end {
                     self.playhead_position = RunPosition::START;
                 }
                 self.is_playing = true;
             }
-            Key::Pause => self.is_playing = false,
-            Key::GoToStart => self.seek(RunPosition::START),
-            Key::GoToEnd => self.seek(RunPosition::end_of(self.timeline_data.end)),
-            Key::StepForward | Key::NextKeyEvent | Key::StepBack | Key::PreviousKeyEvent => {
-                let backwards = matches!(command, Key::StepBack | Key::PreviousKeyEvent);
+            MenuCommand::Pause => self.is_playing = false,
+            MenuCommand::GoToStart => self.seek(RunPosition::START),
+            MenuCommand::GoToEnd => self.seek(RunPosition::end_of(self.timeline_data.end)),
+            MenuCommand::StepForward
+            | MenuCommand::NextKeyEvent
+            | MenuCommand::StepBack
+            | MenuCommand::PreviousKeyEvent => {
+                let backwards = matches!(command, MenuCommand::StepBack | MenuCommand::PreviousKeyEvent);
                 if let Some(at) = self.adjacent_event_time(backwards) {
                     self.seek(RunPosition::end_of(at));
                 }
@@ -252,7 +255,7 @@ impl State {
     /// Shows a history in place of the run.
     pub fn show_history(&mut self, history: ImportedHistorySession) {
         self.pause_playback();
-        self.page = None;
+        self.overlay = None;
         self.history = Some(history);
         self.saved.layout.first = false;
     }
@@ -273,8 +276,8 @@ impl State {
             actions::ImportedHistoryAction::Close => {
                 self.history = None;
                 self.models = super::consistency_models::ConsistencyModelsPage::default();
-                if self.page == Some(AppPage::ConsistencyModels) {
-                    self.page = None;
+                if self.overlay == Some(AppPage::ConsistencyModels) {
+                    self.overlay = None;
                 }
             }
         }
@@ -285,7 +288,7 @@ impl State {
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
     use run::Playback;
     use sim::ActorId;
     use sim::trace::timeline_data::MessageOutcome;
@@ -395,13 +398,13 @@ mod tests {
     fn a_history_can_be_scrubbed_stepped_and_played() {
         let mut state = state();
         state.open_file("stale.edn", STALE.as_bytes());
-        state.apply_action(UiAction::Window(Key::GoToStart));
-        state.apply_action(UiAction::Window(Key::StepForward));
+        state.apply_action(Action::Menu(MenuCommand::GoToStart));
+        state.apply_action(Action::Menu(MenuCommand::StepForward));
         assert_eq!(
             state.history.as_ref().unwrap().playhead_position(),
             RunPosition::end_of(Time::millis(200))
         );
-        state.apply_action(UiAction::Window(Key::Play));
+        state.apply_action(Action::Menu(MenuCommand::Play));
         let mut frames = 0;
         while state.tick(0.1) {
             frames += 1;
@@ -409,7 +412,7 @@ mod tests {
         }
         assert_eq!(state.history.as_ref().unwrap().playhead_position().at, Time::millis(700));
         assert!(state.playback.shown_moment() == RunPosition::START, "the run below stands still");
-        state.apply_action(UiAction::History(actions::ImportedHistoryAction::Close));
+        state.apply_action(Action::History(actions::ImportedHistoryAction::Close));
         assert!(state.history.is_none());
     }
 
@@ -420,7 +423,7 @@ mod tests {
         state.open_file("plain.edn", plain.collect::<String>().as_bytes());
         let history = state.history.as_ref().unwrap();
         assert!(!history.has_timestamps() && history.timeline_data().end > Time::ZERO);
-        state.apply_action(UiAction::History(actions::ImportedHistoryAction::Close));
+        state.apply_action(Action::History(actions::ImportedHistoryAction::Close));
         state.open_file("x.edn", b"{:process 0, :type :invoke");
         assert!(state.history.is_none());
         assert!(state.toasts.visible_toasts().iter().any(|toast| toast.text.starts_with("x.edn: ")));

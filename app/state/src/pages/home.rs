@@ -2,9 +2,9 @@
 
 use super::core_course;
 
-use actions::command::{Command as Key, CommandCategory};
+use actions::command::{CommandCategory, MenuCommand};
 use actions::text_format::{capitalize_first, format_count_with_noun};
-use actions::{AppPage, Selection, UiAction};
+use actions::{Action, AppPage, Selection};
 use lessons::Lesson;
 use sim::Lab;
 
@@ -210,46 +210,48 @@ impl State {
         match page {
             Some(AppPage::Home | AppPage::Lessons | AppPage::Labs | AppPage::FailureGallery) => {
                 self.pause_playback();
-                (self.home, self.linked_page, self.page) = (page, None, None);
+                (self.page, self.linked_page, self.overlay) = (page, None, None);
                 self.history_editor_page.is_open = false;
             }
             Some(AppPage::AssignmentInstructions) => self.show_assignment_task(),
-            None if self.page.is_none() => self.leave_home_page(),
-            _ => self.page = page,
+            None if self.overlay.is_none() => self.leave_home_page(),
+            _ => self.overlay = page,
         }
     }
 
     /// Returns from the home page to the run.
     pub(crate) fn leave_home_page(&mut self) {
-        if self.home.take().is_some() && self.is_welcome_screen() {
+        if self.page.take().is_some() && self.is_welcome_screen() {
             self.pace.motion = PlaybackDirection::Forwards;
         }
     }
 
     /// Leaves the home page if this action affects the run, so that the user sees its effect.
-    pub(crate) fn leave_home_for_run_action(&mut self, action: &UiAction) {
+    pub(crate) fn leave_home_for_run_action(&mut self, action: &Action) {
         let of_the_run = match action {
-            UiAction::Window(
-                Key::StartPresentation | Key::NextLabView | Key::ToggleNodePointOfView | Key::ToggleInspector,
+            Action::Menu(
+                MenuCommand::StartPresentation
+                | MenuCommand::NextLabView
+                | MenuCommand::ToggleNodePointOfView
+                | MenuCommand::ToggleInspector,
             ) => true,
-            UiAction::Window(key) => key.entry().topic != CommandCategory::Window,
-            UiAction::Select(selection) => *selection != Selection::None,
-            UiAction::Do(_)
-            | UiAction::Mend(_)
-            | UiAction::Seek(_)
-            | UiAction::ShowEvent(_)
-            | UiAction::OpenWhy(_)
-            | UiAction::RunUntil(_)
-            | UiAction::ShowTab(_)
-            | UiAction::ShowStrip(_)
-            | UiAction::Edit(_)
-            | UiAction::Beside(_)
-            | UiAction::Search(_)
-            | UiAction::Stage(_) => true,
+            Action::Menu(key) => key.entry().topic != CommandCategory::Window,
+            Action::Select(selection) => *selection != Selection::None,
+            Action::Do(_)
+            | Action::Seek(_)
+            | Action::ShowEvent(_)
+            | Action::OpenWhy(_)
+            | Action::RunUntil(_)
+            | Action::ShowTab(_)
+            | Action::ShowView(_)
+            | Action::Edit(_)
+            | Action::Comparison(_)
+            | Action::Search(_)
+            | Action::SetLayout(_) => true,
             _ => false,
         };
-        if of_the_run && self.home.is_some() {
-            self.page = None;
+        if of_the_run && self.page.is_some() {
+            self.overlay = None;
             self.leave_home_page();
         }
     }
@@ -341,32 +343,32 @@ mod tests {
         saved.layout.reveal_all_panels();
         saved.run = Some("potholes 1\nlab raft 1\nat 1s crash n1\nshown 2s\n".to_owned());
         let mut state = State::restore(saved);
-        assert_eq!(state.home, Some(AppPage::Home), "who returns begins at home");
+        assert_eq!(state.page, Some(AppPage::Home), "who returns begins at home");
         while state.playback.advance_seek_and_checks(10_000) != run::PlaybackProgress::Done {}
         assert_eq!(
             state.current_activity_title_and_progress(),
             (state.lab().about().title.to_owned(), "At 2.000 s, 1 command".to_owned())
         );
-        state.apply_action(UiAction::Open(Some(AppPage::Settings)));
-        state.apply_action(UiAction::Open(None));
-        assert_eq!((state.home, state.page), (Some(AppPage::Home), None), "a page lies over home");
+        state.apply_action(Action::Open(Some(AppPage::Settings)));
+        state.apply_action(Action::Open(None));
+        assert_eq!((state.page, state.overlay), (Some(AppPage::Home), None), "a page lies over home");
         let run = state.playback.run().clone();
-        state.apply_action(UiAction::Open(None));
-        assert_eq!((state.home, state.playback.run()), (None, &run));
-        state.apply_action(UiAction::Open(Some(AppPage::Labs)));
-        state.apply_action(UiAction::Do(sim::command::parse_command("crash n2").unwrap()));
-        assert_eq!(state.home, None);
+        state.apply_action(Action::Open(None));
+        assert_eq!((state.page, state.playback.run()), (None, &run));
+        state.apply_action(Action::Open(Some(AppPage::Labs)));
+        state.apply_action(Action::Do(sim::command::parse_command("crash n2").unwrap()));
+        assert_eq!(state.page, None);
         for away in [
-            UiAction::OpenLab("2pc"),
-            UiAction::Lesson(actions::LessonAction::Begin("undoing".to_owned())),
-            UiAction::OpenText("potholes 1\nlab raft 1\n".to_owned()),
-            UiAction::ShowTab(actions::SidePanelTab::Settings),
-            UiAction::Window(Key::ShowWelcomeScreen),
+            Action::OpenLab("2pc"),
+            Action::Lesson(actions::LessonAction::Begin("undoing".to_owned())),
+            Action::OpenText("potholes 1\nlab raft 1\n".to_owned()),
+            Action::ShowTab(actions::SidePanelTab::Settings),
+            Action::Menu(MenuCommand::ShowWelcomeScreen),
         ] {
-            state.apply_action(UiAction::Open(Some(AppPage::Home)));
-            assert!(state.home.is_some() && !state.pace.is_playing());
+            state.apply_action(Action::Open(Some(AppPage::Home)));
+            assert!(state.page.is_some() && !state.pace.is_playing());
             state.apply_action(away.clone());
-            assert_eq!(state.home, None, "{away:?}");
+            assert_eq!(state.page, None, "{away:?}");
         }
     }
 }

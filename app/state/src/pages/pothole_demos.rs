@@ -85,7 +85,7 @@ impl State {
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
     use run::search::failure_search::{SearchGoal, run_until_violation};
     use run::{PlaybackProgress, ViolationCause};
 
@@ -111,9 +111,9 @@ mod tests {
         for lab in testkit::every_nth_unless_deep(catalog::LABS, 6) {
             let id = lab.about().id;
             let mut state = State::at_welcome_screen(SavedState::default());
-            state.apply_action(UiAction::OpenLab(id));
+            state.apply_action(Action::OpenLab(id));
             for (at, mistake) in demos_for_lab(*lab).iter().enumerate() {
-                state.apply_action(UiAction::Search(actions::ViolationSearchAction::Ready(at)));
+                state.apply_action(Action::Search(actions::ViolationSearchAction::Ready(at)));
                 while state.playback.advance_seek_and_checks(1_000_000) != PlaybackProgress::Done {}
                 assert!(
                     mistake.is_demo_run(state.playback.run())
@@ -125,7 +125,7 @@ mod tests {
                     "{id}, {}: it breaks without a hand: {before:?}",
                     mistake.pothole.id
                 );
-                mistake.does.iter().for_each(|command| state.apply_action(UiAction::Do(command.clone())));
+                mistake.does.iter().for_each(|command| state.apply_action(Action::Do(command.clone())));
                 assert!(
                     mistake.has_user_added_command(state.playback.run()),
                     "{id}, {}: nothing is done",

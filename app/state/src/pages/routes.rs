@@ -1,6 +1,6 @@
 //! Routes: sequences of lessons and practice problems, such as a week of the core course.
 
-use actions::{LessonAction, UiAction};
+use actions::{Action, LessonAction};
 use lessons::Lesson;
 
 use crate::problems::practice::{self, Problem};
@@ -68,9 +68,9 @@ impl Stop {
         }
     }
 
-    pub fn open_action(self) -> UiAction {
+    pub fn open_action(self) -> Action {
         match self {
-            Self::Lesson(lesson) => UiAction::Lesson(LessonAction::Begin(lesson.id.clone())),
+            Self::Lesson(lesson) => Action::Lesson(LessonAction::Begin(lesson.id.clone())),
             Self::Problem(problem) => problem.open_action(),
         }
     }

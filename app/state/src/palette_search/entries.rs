@@ -1,10 +1,10 @@
 //! Builds the search entries: commands, gallery failures, lessons, labs, actors, glossary terms and settings.
 
-use actions::command::Command as Key;
+use actions::command::MenuCommand;
 use actions::orders;
 use actions::{
-    AppPage, DEBUG_COMMANDS, DebugCommand, DebugCommandInfo, LessonAction, RunEdit, Selection, SidePanelTab,
-    UiAction,
+    Action, AppPage, DEBUG_COMMANDS, DebugCommand, DebugCommandInfo, LessonAction, RunEdit, Selection,
+    SidePanelTab,
 };
 use glossary::Term;
 use run::verdict::guarantees;
@@ -24,29 +24,29 @@ use crate::problems::practice::ProblemKind;
 use crate::workbench::faults;
 
 /// Comma-separated search terms that also find this UI command, such as "kill" for crashing a node. Empty if there are none.
-const fn command_synonyms(key: Key) -> &'static str {
+const fn command_synonyms(key: MenuCommand) -> &'static str {
     match key {
-        Key::CrashNode => "kill, power failure, reboot",
-        Key::PauseNode => "gc pause, stop the world, freeze",
-        Key::PartitionNodes => "partition, isolate, disconnect, cut off",
-        Key::SlowDownNode => "slow down, straggler",
-        Key::InjectClockFault => "ntp, set the clock",
-        Key::InjectDiskFault => "disk full, wipe",
-        Key::SearchForViolation => "break something, fuzz, find a bug",
-        Key::EditProgram => "code, editor, write your own",
-        Key::CompareSideBySide => "compare, side by side",
-        Key::CopyLink => "share",
-        Key::Export => "download, save, svg, shiviz, perfetto",
-        Key::ShowFigures => "benchmark, plot, chart",
-        Key::ShowConsistencyModels => "consistency models, isolation levels",
-        Key::ShowFailureGallery => "failures, outages, incidents, postmortems",
-        Key::CreateAssignment => "make an assignment, homework, exercise, teacher, classroom",
-        Key::ShowGlossary => "glossary, dictionary, definitions, terminology",
-        Key::ToggleTheme => "dark mode, light mode, theme",
-        Key::ShowPreferences => {
+        MenuCommand::CrashNode => "kill, power failure, reboot",
+        MenuCommand::PauseNode => "gc pause, stop the world, freeze",
+        MenuCommand::PartitionNodes => "partition, isolate, disconnect, cut off",
+        MenuCommand::SlowDownNode => "slow down, straggler",
+        MenuCommand::InjectClockFault => "ntp, set the clock",
+        MenuCommand::InjectDiskFault => "disk full, wipe",
+        MenuCommand::SearchForViolation => "break something, fuzz, find a bug",
+        MenuCommand::EditProgram => "code, editor, write your own",
+        MenuCommand::CompareSideBySide => "compare, side by side",
+        MenuCommand::CopyLink => "share",
+        MenuCommand::Export => "download, save, svg, shiviz, perfetto",
+        MenuCommand::ShowFigures => "benchmark, plot, chart",
+        MenuCommand::ShowConsistencyModels => "consistency models, isolation levels",
+        MenuCommand::ShowFailureGallery => "failures, outages, incidents, postmortems",
+        MenuCommand::CreateAssignment => "make an assignment, homework, exercise, teacher, classroom",
+        MenuCommand::ShowGlossary => "glossary, dictionary, definitions, terminology",
+        MenuCommand::ToggleTheme => "dark mode, light mode, theme",
+        MenuCommand::ShowPreferences => {
             "keyboard shortcuts, hotkeys, preferences, text size, font size, help, manual, documentation, save progress, load progress"
         }
-        Key::ShowWelcomeScreen => "start over",
+        MenuCommand::ShowWelcomeScreen => "start over",
         _ => "",
     }
 }
@@ -54,12 +54,12 @@ const fn command_synonyms(key: Key) -> &'static str {
 /// Returns every entry that the search can find in this state.
 pub fn all_entries(state: &State) -> Vec<SearchEntry> {
     let mut entries = Vec::new();
-    for key in Key::ALL.iter().filter(|key| **key != Key::OpenCommandPalette) {
+    for key in MenuCommand::ALL.iter().filter(|key| **key != MenuCommand::OpenCommandPalette) {
         if key.needs_selected_actor() && state.selection.actors().is_empty() {
             continue;
         }
         let entry =
-            SearchEntry::new(SearchEntryKind::AppCommand, key.entry().label, vec![UiAction::Window(*key)]);
+            SearchEntry::new(SearchEntryKind::AppCommand, key.entry().label, vec![Action::Menu(*key)]);
         entries.push(
             SearchEntry { also: command_synonyms(*key), key: Some(*key), ..entry }
                 .with_description(key.entry().tooltip),
@@ -72,12 +72,12 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
         let entry = SearchEntry::new(
             SearchEntryKind::AppCommand,
             switch.label,
-            vec![UiAction::Do(switch.command.into())],
+            vec![Action::Do(switch.command.into())],
         );
         SearchEntry { also: "moves, manual delivery", ..entry }.with_description(switch.tooltip)
     }));
     entries.extend(state.can_check_orders().then(|| {
-        let open = UiAction::OpenText(orders::ADDRESS.to_owned());
+        let open = Action::OpenText(orders::ADDRESS.to_owned());
         let entry = SearchEntry::new(SearchEntryKind::AppCommand, orders::TITLE, vec![open]);
         SearchEntry { also: "model checking, exhaustive search, interleavings", ..entry }
             .with_description(orders::TOOLTIP)
@@ -88,13 +88,13 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
         _ => state.can_debug(),
     };
     entries.extend(DEBUG_COMMANDS.iter().filter(is_offered).map(|info| {
-        let run = UiAction::OpenText(info.address.to_owned());
+        let run = Action::OpenText(info.address.to_owned());
         let entry = SearchEntry::new(SearchEntryKind::AppCommand, info.label, vec![run]);
         let also = if info.command == DebugCommand::Toggle { "breakpoint, variables" } else { "" };
         SearchEntry { also, ..entry }.with_description(info.tooltip)
     }));
     for (label, request) in state.picture_menu_entries() {
-        let entry = SearchEntry::new(SearchEntryKind::AppCommand, label, vec![UiAction::Export(request)]);
+        let entry = SearchEntry::new(SearchEntryKind::AppCommand, label, vec![Action::Export(request)]);
         let entry = SearchEntry { also: "export, download, slide, image, figure", ..entry };
         entries.push(entry.with_description("Save the figures, without the rest of the window, for a slide"));
     }
@@ -102,15 +102,15 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
         let entry = SearchEntry::new(
             SearchEntryKind::FailureGalleryEntry,
             failure.title,
-            vec![UiAction::PlayFailure(failure.title)],
+            vec![Action::PlayFailure(failure.title)],
         );
-        SearchEntry { also: failure.also, ..entry }.with_description(failure.told)
+        SearchEntry { also: failure.also, ..entry }.with_description(failure.description)
     }));
     add_page_entries(&mut entries);
     let own =
         state.saved.folder.iter().flat_map(|folder| folder.files.iter().map(move |file| (folder, file)));
     entries.extend(own.map(|(folder, file)| {
-        let begin = UiAction::Lesson(LessonAction::Begin(file.name.clone()));
+        let begin = Action::Lesson(LessonAction::Begin(file.name.clone()));
         SearchEntry::new(SearchEntryKind::Lesson, file.title.as_str(), vec![begin])
             .with_description(folder.title.as_str())
     }));
@@ -196,12 +196,12 @@ fn add_page_entries(entries: &mut Vec<SearchEntry>) {
 
 pub(super) fn lab_entry(lab: &dyn Lab) -> SearchEntry {
     let about = lab.about();
-    let entry = SearchEntry::new(SearchEntryKind::Lab, about.title, vec![UiAction::OpenLab(about.id)]);
+    let entry = SearchEntry::new(SearchEntryKind::Lab, about.title, vec![Action::OpenLab(about.id)]);
     SearchEntry { also: about.subtitle, ..entry }.with_description(about.summary)
 }
 
 fn lesson_entry(lesson: &'static lessons::Lesson) -> SearchEntry {
-    let begin = UiAction::Lesson(LessonAction::Begin(lesson.id.clone()));
+    let begin = Action::Lesson(LessonAction::Begin(lesson.id.clone()));
     let entry = SearchEntry::new(SearchEntryKind::Lesson, lesson.title.as_str(), vec![begin]);
     match lesson_topics::topic_of_lesson(&lesson.id) {
         Some(topic) => SearchEntry { also: topic.keywords, ..entry }.with_description(topic.description),
@@ -212,7 +212,7 @@ fn lesson_entry(lesson: &'static lessons::Lesson) -> SearchEntry {
 /// The entries for a lesson's notes and proofs, which are found by their titles and their bold terms.
 fn note_entries(lesson: &'static lessons::Lesson) -> impl Iterator<Item = SearchEntry> {
     lesson.notes().map(move |(_, note)| {
-        let open = UiAction::Lesson(LessonAction::Begin(
+        let open = Action::Lesson(LessonAction::Begin(
             lessons::library::step_references::format_step_reference(&lesson.id, note.id()),
         ));
         let terms = note.blocks.iter().flat_map(|block| &block.text.pieces).filter_map(|piece| match piece {
@@ -229,23 +229,23 @@ fn note_entries(lesson: &'static lessons::Lesson) -> impl Iterator<Item = Search
 /// Otherwise it opens the lab that best demonstrates the term, or the glossary if there is none.
 fn glossary_entry(term: &Term, open_lab: &dyn Lab) -> SearchEntry {
     let (open_action, of) = match term.lab_ids().next().and_then(catalog::lab) {
-        _ if term.lab_ids().any(|id| id == open_lab.about().id) => (UiAction::Open(None), ""),
-        Some(lab) => (UiAction::OpenLab(lab.about().id), lab.about().title),
-        None => (UiAction::Open(Some(AppPage::Glossary)), ""),
+        _ if term.lab_ids().any(|id| id == open_lab.about().id) => (Action::Open(None), ""),
+        Some(lab) => (Action::OpenLab(lab.about().id), lab.about().title),
+        None => (Action::Open(Some(AppPage::Glossary)), ""),
     };
     let text = downloads::glossary_definition(term.name(), term.definition());
     let mut entry = SearchEntry { of, ..definition_entry(term.name(), text, open_action) };
     let synonyms: Vec<&str> = term.synonyms().collect();
     if !synonyms.is_empty() {
-        entry.told += &format!(" Also: {}.", synonyms.join(", "));
+        entry.description += &format!(" Also: {}.", synonyms.join(", "));
     }
     entry
 }
 
 /// Builds the search entry for a term and its definition. Choosing the entry runs `open_action` and shows the definition in a
 /// toast.
-fn definition_entry(name: &str, definition: &str, open_action: UiAction) -> SearchEntry {
-    let reminder = UiAction::Say(format!("{name}: {definition}"));
+fn definition_entry(name: &str, definition: &str, open_action: Action) -> SearchEntry {
+    let reminder = Action::Toast(format!("{name}: {definition}"));
     SearchEntry::new(SearchEntryKind::GlossaryTerm, name, vec![open_action, reminder])
         .with_description(definition)
 }
@@ -255,14 +255,14 @@ fn definition_entry(name: &str, definition: &str, open_action: UiAction) -> Sear
 fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<SearchEntry>) {
     let (about, names) = (lab.about(), lab.names());
     let of = if is_open { "" } else { about.title };
-    let open = |then: Vec<UiAction>| {
-        let mut actions = if is_open { Vec::new() } else { vec![UiAction::OpenLab(about.id)] };
+    let open = |then: Vec<Action>| {
+        let mut actions = if is_open { Vec::new() } else { vec![Action::OpenLab(about.id)] };
         actions.extend(then);
         actions
     };
     // A lab that the shared glossary does not know brings its own terms.
     if !glossary::has_terms_for(about.id) || catalog::LABS.iter().all(|lab| lab.about().id != about.id) {
-        let open_action = if is_open { UiAction::Open(None) } else { UiAction::OpenLab(about.id) };
+        let open_action = if is_open { Action::Open(None) } else { Action::OpenLab(about.id) };
         let own = lab
             .glossary()
             .iter()
@@ -279,7 +279,7 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
         let entry = SearchEntry::new(
             SearchEntryKind::GlossaryTerm,
             name.title,
-            open(vec![UiAction::ShowTab(SidePanelTab::Verdict)]),
+            open(vec![Action::ShowTab(SidePanelTab::Verdict)]),
         );
         let also = names.alias_or_id(NameKind::Guarantee, invariant.name);
         entries.push(SearchEntry { of, also, ..entry }.with_description(name.definition));
@@ -287,11 +287,11 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
     // The user's own program does not have the lab's potholes, so they need a run with the built-in program.
     let runs_code = lab.code(&Parameters::defaults(lab.parameters())).is_some();
     for pothole in lab.potholes() {
-        let set = UiAction::Edit(RunEdit::Parameter(pothole.set.to_owned()));
-        let mut actions = open(vec![set, UiAction::ShowTab(SidePanelTab::ViolationSearch)]);
+        let set = Action::Edit(RunEdit::Parameter(pothole.set.to_owned()));
+        let mut actions = open(vec![set, Action::ShowTab(SidePanelTab::ViolationSearch)]);
         if runs_code && !is_open {
             let language = if about.id == "yours" { "set language=python\n" } else { "" };
-            actions[0] = UiAction::OpenText(format!(
+            actions[0] = Action::OpenText(format!(
                 "potholes 1\nlab {} {}\n{language}shown 0s\n",
                 about.id, about.revision
             ));
@@ -323,7 +323,7 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
         let entry = SearchEntry::new(
             SearchEntryKind::Setting,
             title,
-            open(vec![UiAction::ShowTab(SidePanelTab::Settings)]),
+            open(vec![Action::ShowTab(SidePanelTab::Settings)]),
         );
         let description =
             match names.get(NameKind::Setting, setting.id).and_then(|name| name.real_world_equivalent()) {
@@ -340,15 +340,15 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
 /// Appends search entries for selecting each node and client, and for the faults that can be injected into each.
 fn add_actor_entries(state: &State, entries: &mut Vec<SearchEntry>) {
     let fault =
-        |label: String, command| SearchEntry::new(SearchEntryKind::Fault, label, vec![UiAction::Do(command)]);
+        |label: String, command| SearchEntry::new(SearchEntryKind::Fault, label, vec![Action::Do(command)]);
     for actor in &state.playback.view().actors {
         let name = state.actor_display_name(actor.id);
-        let select = UiAction::Select(Selection::Actor(actor.id));
+        let select = Action::Select(Selection::Actor(actor.id));
         entries.push(
             SearchEntry::new(SearchEntryKind::SelectActor, name.as_str(), vec![select])
                 .with_description(actor.headline.as_str()),
         );
-        for key in [Key::CrashNode, Key::PauseNode, Key::SlowDownNode] {
+        for key in [MenuCommand::CrashNode, MenuCommand::PauseNode, MenuCommand::SlowDownNode] {
             if let Some(command) = faults::toggle_fault_command(key, actor, state.lab()) {
                 let label = format!("{} {name}", faults::fault_button_label(key, actor));
                 entries.push(SearchEntry { also: command_synonyms(key), ..fault(label, command) });
@@ -357,8 +357,8 @@ fn add_actor_entries(state: &State, entries: &mut Vec<SearchEntry>) {
         if actor.id.is_node() {
             let command = faults::toggle_partition_command(&[actor.id], state.playback.view());
             let (verb, also) = match command {
-                sim::Command::Mend(_) => ("Reconnect", "mend"),
-                _ => ("Partition", command_synonyms(Key::PartitionNodes)),
+                sim::Command::Reconnect(_) => ("Reconnect", "mend"),
+                _ => ("Partition", command_synonyms(MenuCommand::PartitionNodes)),
             };
             entries.push(SearchEntry { also, ..fault(format!("{verb} {name}"), command) });
             add_fault_menu_entries(state, actor.id, entries);
@@ -379,7 +379,7 @@ fn add_fault_menu_entries(state: &State, actor: ActorId, entries: &mut Vec<Searc
         let (label, spelling) =
             (capitalized(&names.describe_command(&command)), names.format_with_aliases(&command));
         entries.push(
-            SearchEntry::new(SearchEntryKind::Fault, label, vec![UiAction::Do(command)])
+            SearchEntry::new(SearchEntryKind::Fault, label, vec![Action::Do(command)])
                 .with_description(format!("Runs “{spelling}”.")),
         );
     }

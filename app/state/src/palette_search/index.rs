@@ -1,6 +1,6 @@
 //! Ranks the entries for a query.
 
-use actions::UiAction;
+use actions::Action;
 use run::sorting::SharedSort;
 use std::panic::AssertUnwindSafe;
 use std::sync::OnceLock;
@@ -219,7 +219,7 @@ fn typed_command_entry(state: &State, query: &str) -> Option<SearchEntry> {
     let effect = run::moves::describe_command(names, &command, state.playback.is_taking_moves());
     let effect = format!("{}.", sim::kit::capitalized(&effect));
     Some(
-        SearchEntry::new(SearchEntryKind::TypedCommand, label, vec![UiAction::Do(command)])
+        SearchEntry::new(SearchEntryKind::TypedCommand, label, vec![Action::Do(command)])
             .with_description(effect),
     )
 }

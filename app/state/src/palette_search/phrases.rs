@@ -6,7 +6,7 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use actions::{LessonAction, UiAction};
+use actions::{Action, LessonAction};
 use glossary::Term;
 use sim::Lab;
 use sim::names::NameKind;
@@ -54,7 +54,7 @@ pub(super) fn searchable_phrases<'a>(
 ) -> Vec<(&'a str, f32)> {
     let mut phrases = WeightedPhrases(vec![
         (&entry.label, NAME_PHRASE_WEIGHT),
-        (&entry.told, DESCRIPTION_WEIGHT),
+        (&entry.description, DESCRIPTION_WEIGHT),
         (entry.category_label(), CONTEXT_PHRASE_WEIGHT),
     ]);
     let lab = catalog::labs().iter().copied().find(|lab| lab.about().title == entry.of).unwrap_or(open_lab);
@@ -129,7 +129,7 @@ impl<'a> WeightedPhrases<'a> {
     fn add_lab_phrases(&mut self, entry: &'a SearchEntry) {
         self.add_with_synonyms(entry.label.split(['(', ')']), NAME_PHRASE_WEIGHT);
         self.0.push((entry.also, CONTEXT_PHRASE_WEIGHT));
-        let [UiAction::OpenLab(id)] = entry.actions_when_chosen() else { return };
+        let [Action::OpenLab(id)] = entry.actions_when_chosen() else { return };
         let Some(about) = catalog::lab(id).map(|lab| lab.about()) else { return };
         self.0.extend([
             (about.id, NAME_PHRASE_WEIGHT),
@@ -162,10 +162,10 @@ impl<'a> WeightedPhrases<'a> {
                 self.add_lab_context_phrases(given.run.lab_id());
             }
         }
-        let [UiAction::Lesson(LessonAction::Begin(id))] = entry.actions_when_chosen() else { return };
+        let [Action::Lesson(LessonAction::Begin(id))] = entry.actions_when_chosen() else { return };
         let Some(lesson) = lessons::find(id) else { return };
         self.0.extend([
-            (entry.told.as_str(), GLOSSARY_TERM_WEIGHT),
+            (entry.description.as_str(), GLOSSARY_TERM_WEIGHT),
             (&lesson.id, LESSON_ID_WEIGHT),
             (&lesson.path, CONTEXT_PHRASE_WEIGHT),
             (&lesson.source, DESCRIPTION_WEIGHT),

@@ -8,7 +8,7 @@ use crate::storage::saved_state::SavedState;
 
 fn state() -> State {
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.apply_action(UiAction::OpenLab("raft"));
+    state.apply_action(Action::OpenLab("raft"));
     state.playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(1_000)));
     state
 }
@@ -23,10 +23,10 @@ fn search() -> impl Fn(&str) -> Vec<SearchEntry> {
 /// The state after choosing an entry on the home page.
 fn choose(entry: &SearchEntry) -> State {
     let mut state = state();
-    state.apply_action(UiAction::Open(Some(AppPage::Home)));
+    state.apply_action(Action::Open(Some(AppPage::Home)));
     match entry.chosen.clone() {
         SearchEntryAction::Does(actions) => actions.into_iter().for_each(|action| state.apply_action(action)),
-        SearchEntryAction::Opens(text) => state.apply_action(UiAction::OpenText(text)),
+        SearchEntryAction::Opens(text) => state.apply_action(Action::OpenText(text)),
         SearchEntryAction::NoAction => panic!("{} opens nothing", entry.label),
     }
     state
@@ -35,12 +35,12 @@ fn choose(entry: &SearchEntry) -> State {
 /// Whether an entry is the result that `searches.txt` describes.
 fn is(entry: &SearchEntry, result: &str) -> bool {
     match (result.split_once(' ').expect("a kind and a name"), entry.kind, entry.actions_when_chosen()) {
-        (("lab", id), SearchEntryKind::Lab, [UiAction::OpenLab(lab)]) => *lab == id,
-        (("lesson", id), _, [UiAction::Lesson(LessonAction::Begin(lesson))]) => lesson == id,
+        (("lab", id), SearchEntryKind::Lab, [Action::OpenLab(lab)]) => *lab == id,
+        (("lesson", id), _, [Action::Lesson(LessonAction::Begin(lesson))]) => lesson == id,
         (("failure", part), SearchEntryKind::FailureGalleryEntry, _) => entry.label.contains(part),
         (("term", name), SearchEntryKind::GlossaryTerm, _) => entry.label == name && !entry.is_guarantee(),
-        (("command", id), SearchEntryKind::AppCommand, [UiAction::Window(key)]) => key.entry().id == id,
-        (("page", address), _, [UiAction::OpenText(link)]) => link.strip_prefix('#') == Some(address),
+        (("command", id), SearchEntryKind::AppCommand, [Action::Menu(key)]) => key.entry().id == id,
+        (("page", address), _, [Action::OpenText(link)]) => link.strip_prefix('#') == Some(address),
         (("problem", id), _, _) => entry.problem().is_some_and(|problem| problem.id == id),
         _ => false,
     }
@@ -168,7 +168,7 @@ fn what_people_call_a_failure_opens_a_run_that_shows_it() {
         let found = search(name);
         let first = found.first().unwrap_or_else(|| panic!("{name} finds nothing"));
         assert_eq!(first.kind, SearchEntryKind::FailureGalleryEntry, "{name}: {:?}", first_three(&found));
-        assert!(first.told.len() > 40, "{name}: {}", first.told);
+        assert!(first.description.len() > 40, "{name}: {}", first.description);
         assert!(choose(first).pace.is_playing(), "{name}: {} does not play", first.label);
     }
 }
@@ -185,8 +185,8 @@ fn each_kind_of_thing_is_found_by_its_name() {
         ("sagas compensating", SearchEntryKind::Lesson, "Sagas: compensating transactions"),
         ("crash 2", SearchEntryKind::Fault, "Crash n2"),
         ("isolate n3", SearchEntryKind::Fault, "Partition n3"),
-        ("undo", SearchEntryKind::AppCommand, Key::Undo.entry().label),
-        ("glossary", SearchEntryKind::AppCommand, Key::ShowGlossary.entry().label),
+        ("undo", SearchEntryKind::AppCommand, MenuCommand::Undo.entry().label),
+        ("glossary", SearchEntryKind::AppCommand, MenuCommand::ShowGlossary.entry().label),
     ] {
         let found = search(query);
         let first = found.first().map(|entry| (entry.kind, entry.label.as_str()));
@@ -239,7 +239,7 @@ fn every_kind_of_hit_opens() {
     let hit = |query: &str, category: &str| {
         let entry = search(query).into_iter().find(|entry| entry.category_label() == category);
         let state = choose(&entry.unwrap_or_else(|| panic!("{query} finds no {category}")));
-        assert!(state.home.is_none() || state.page.is_some(), "{query}: the {category} stays at home");
+        assert!(state.page.is_none() || state.overlay.is_some(), "{query}: the {category} stays at home");
         state
     };
     let lab = |state: &State| state.lab().about().id;
@@ -270,7 +270,7 @@ fn every_kind_of_hit_opens() {
         state().playback.run(),
         "a term of the open lab keeps the run"
     );
-    assert_eq!(hit("sweep", "Glossary").page, Some(AppPage::Glossary));
+    assert_eq!(hit("sweep", "Glossary").overlay, Some(AppPage::Glossary));
     assert!(all_entries(&state()).iter().all(|entry| !entry.actions_when_chosen().is_empty()));
 }
 

@@ -360,10 +360,10 @@ impl State {
     /// Shows the open assignment's instructions or debrief: in a dialog, or on the problem page if it has one.
     pub(crate) fn show_assignment_task(&mut self) {
         self.pause_playback();
-        self.page = Some(AppPage::AssignmentInstructions);
+        self.overlay = Some(AppPage::AssignmentInstructions);
         let open = self.assignment.as_mut().filter(|open| !open.needs_student());
         if let Some(attempt) = open.and_then(|open| open.attempt.as_mut()) {
-            (attempt.is_run_shown, self.page) = (false, None);
+            (attempt.is_run_shown, self.overlay) = (false, None);
         }
     }
 
@@ -446,7 +446,7 @@ impl State {
             }
             self.is_selected_by_user = false;
             self.show_assignment_task();
-        } else if done && self.page != Some(AppPage::SubmitAssignment) {
+        } else if done && self.overlay != Some(AppPage::SubmitAssignment) {
             let message = match open.unanswered_count() {
                 _ if open.shows_outside_work() => "The work in this link passes",
                 0 if open.stage().is_some() => "Stage complete. Your program passes every test",
@@ -480,8 +480,8 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use actions::UiAction;
-    use actions::command::Command as Key;
+    use actions::Action;
+    use actions::command::MenuCommand;
 
     fn wait(state: &mut State) {
         while state.tick(0.1) {}
@@ -505,7 +505,7 @@ mod tests {
         state.apply_action(brief.open_action());
         state.apply_problem_action(ProblemAction::Set("heartbeat", "70ms".to_owned()));
         let design = state.shown_problem().unwrap().1.design.clone();
-        state.apply_action(UiAction::Assign(None));
+        state.apply_action(Action::Assign(None));
         state.apply_action(brief.open_action());
         assert_eq!(state.shown_problem().unwrap().1.design, design);
     }
@@ -568,7 +568,9 @@ mod tests {
         let state = opened_miss("messages_per_request() <= 0");
         let steps = &state.visible_summary().unwrap().generated_summary().chapters;
         assert!(
-            steps.iter().any(|it| it.told.contains("between nodes") && it.told.contains("AppendEntries")),
+            steps.iter().any(
+                |it| it.description.contains("between nodes") && it.description.contains("AppendEntries")
+            ),
             "{steps:?}"
         );
     }
@@ -582,18 +584,18 @@ mod tests {
             .unwrap();
         wait(&mut state);
         assert!(!done(&state));
-        state.apply_action(UiAction::Do(sim::command::parse_command("crash n1").unwrap()));
-        state.apply_action(UiAction::Do(sim::command::parse_command("crash n2").unwrap()));
+        state.apply_action(Action::Do(sim::command::parse_command("crash n1").unwrap()));
+        state.apply_action(Action::Do(sim::command::parse_command("crash n2").unwrap()));
         wait(&mut state);
         assert!(!done(&state), "with two faults it does not count");
-        state.apply_action(UiAction::Window(Key::Undo));
-        state.apply_action(UiAction::Window(Key::Undo));
-        state.apply_action(UiAction::Do(sim::command::parse_command("crash n2").unwrap()));
+        state.apply_action(Action::Menu(MenuCommand::Undo));
+        state.apply_action(Action::Menu(MenuCommand::Undo));
+        state.apply_action(Action::Do(sim::command::parse_command("crash n2").unwrap()));
         wait(&mut state);
         assert!(done(&state));
         // Later commands do not change the submission.
         let handed_in = state.submission_link();
-        state.apply_action(UiAction::Do(sim::command::parse_command("restart n2").unwrap()));
+        state.apply_action(Action::Do(sim::command::parse_command("restart n2").unwrap()));
         wait(&mut state);
         assert_eq!(state.submission_link(), handed_in);
         let mut teacher = State::restore(SavedState::default());
@@ -617,7 +619,7 @@ mod tests {
             "nodes can be crashed at once"
         );
         state.playback.jump_to(RunPosition::end_of(sim::Time::millis(2_000)));
-        state.apply_action(UiAction::Do(sim::command::parse_command("put c1 list=milk").unwrap()));
+        state.apply_action(Action::Do(sim::command::parse_command("put c1 list=milk").unwrap()));
         let saved = SavedState::from_json(&state.to_saved_state().to_json()).unwrap();
         let again = State::restore(saved);
         assert_eq!(again.assignment.as_ref().map(ActiveAssignment::definition), Some(&asked));

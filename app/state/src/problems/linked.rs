@@ -73,7 +73,7 @@ impl State {
         self.open_assignment(own.unwrap_or_else(|| linked.clone()));
 
         if self.assignment.as_ref().is_some_and(|open| !open.is_task_page_next()) {
-            self.page = None;
+            self.overlay = None;
         }
     }
 

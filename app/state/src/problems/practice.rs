@@ -5,7 +5,7 @@
 
 use std::sync::OnceLock;
 
-use actions::UiAction;
+use actions::Action;
 use lessons::Assignment;
 use lessons::assignment::format::practice::{Practice, built_in_problems};
 use lessons::assignment::format::scheme::Scheme;
@@ -92,14 +92,14 @@ impl Problem {
             .is_some_and(|given| sim::command::moves::ends_in_mode(&given.run.commands))
     }
 
-    pub fn open_action(&self) -> UiAction {
+    pub fn open_action(&self) -> Action {
         start_action(&self.assignment)
     }
 }
 
 /// Opens `assignment` where the learner left it.
-pub(crate) fn start_action(assignment: &Assignment) -> UiAction {
-    UiAction::OpenText(format!("#{}", assignment_link_params(assignment).trim_start_matches('&')))
+pub(crate) fn start_action(assignment: &Assignment) -> Action {
+    Action::OpenText(format!("#{}", assignment_link_params(assignment).trim_start_matches('&')))
 }
 
 /// The built-in problems by kind, with the easiest first. There are none until the web app has downloaded them.
@@ -135,13 +135,13 @@ pub(super) fn timed_fault_count(problem: &Assignment, run: &Run) -> usize {
     let is_timed = |command: &Command| {
         matches!(
             command,
-            Command::Cut { span: Some(_), .. }
-                | Command::CutOneWay { span: Some(_), .. }
+            Command::Partition { span: Some(_), .. }
+                | Command::PartitionOneWay { span: Some(_), .. }
                 | Command::Pause { span: Some(_), .. }
                 | Command::Slow { span: Some(_), .. }
                 | Command::Clock { span: Some(_), .. }
                 | Command::Disk { span: Some(_), .. }
-                | Command::Lie { span: Some(_), .. }
+                | Command::Byzantine { span: Some(_), .. }
                 | Command::Link { span: Some(_), .. }
         )
     };
@@ -214,17 +214,17 @@ mod tests {
         );
         state.apply_action(start_action(&Assignment::parse("problem.md", &text).unwrap()));
         assert_eq!(state.playback.run().seed, given.seed + seed_offset);
-        state.apply_action(UiAction::Open(None));
+        state.apply_action(Action::Open(None));
         for (index, timed) in
             (0..).zip(solution.commands.iter().filter(|timed| !given.commands.contains(timed)))
         {
-            state.apply_action(UiAction::Seek(RunPosition::end_of(timed.at.at + lateness(index))));
+            state.apply_action(Action::Seek(RunPosition::end_of(timed.at.at + lateness(index))));
             state.run_frames_until_idle();
-            state.apply_action(UiAction::Do(timed.command.clone()));
+            state.apply_action(Action::Do(timed.command.clone()));
         }
-        while state.page.is_none() && state.playback.shown_moment().at < given.end {
+        while state.overlay.is_none() && state.playback.shown_moment().at < given.end {
             let next = (state.playback.shown_moment().at + Span::millis(500)).min(given.end);
-            state.apply_action(UiAction::Seek(RunPosition::end_of(next)));
+            state.apply_action(Action::Seek(RunPosition::end_of(next)));
             state.run_frames_until_idle();
         }
     }
@@ -255,7 +255,7 @@ mod tests {
             for seed in every_nth_unless_deep(0..5, 4) {
                 let mut state = State::at_welcome_screen(SavedState::default());
                 play(&mut state, problem, seed, |index| Span::millis((37 * seed + 59 * index) % 101));
-                let result = (state.saved.best_score(&problem.assignment), state.page);
+                let result = (state.saved.best_score(&problem.assignment), state.overlay);
                 assert_eq!(
                     result,
                     (problem.practice.par, Some(AppPage::AssignmentInstructions)),
@@ -325,7 +325,7 @@ mod tests {
         state.open_assignment(
             Assignment::parse("p.md", &text.replace("> self.limit", ">= self.limit")).unwrap(),
         );
-        state.apply_action(UiAction::Open(None));
+        state.apply_action(Action::Open(None));
         actions::BREAK_IT.into_iter().for_each(|action| state.apply_action(action));
         while state.search.is_running() {
             state.tick(0.1);
@@ -391,9 +391,9 @@ mod tests {
         let mut state = State::at_welcome_screen(SavedState::default());
         state.apply_action(problem.open_action());
         for action in [
-            UiAction::Seek(RunPosition::end_of(sim::Time::millis(3_000))),
-            UiAction::Do(sim::command::parse_command("partition n3 for 20s").unwrap()),
-            UiAction::Seek(RunPosition::end_of(sim::Time::millis(9_000))),
+            Action::Seek(RunPosition::end_of(sim::Time::millis(3_000))),
+            Action::Do(sim::command::parse_command("partition n3 for 20s").unwrap()),
+            Action::Seek(RunPosition::end_of(sim::Time::millis(9_000))),
         ] {
             state.apply_action(action);
             state.run_frames_until_idle();

@@ -4,7 +4,7 @@
 
 use std::sync::OnceLock;
 
-use actions::UiAction;
+use actions::Action;
 use lessons::Assignment;
 use lessons::library::project::{STAGES, Stage};
 use sim::lab::code::files::{self, FilesError, ProgramFile};
@@ -38,8 +38,8 @@ pub struct CarriedFiles {
     pub(super) program: String,
 }
 
-pub fn open_stage_action(stage: &Stage) -> UiAction {
-    UiAction::OpenText(format!("#stage={}", stage.id))
+pub fn open_stage_action(stage: &Stage) -> Action {
+    Action::OpenText(format!("#stage={}", stage.id))
 }
 
 /// The stage as an assignment, which is parsed on first use. It is `None` until the web app has downloaded the text.
@@ -154,7 +154,7 @@ impl State {
         let Some(CarriedFiles { program, .. }) = self.files_to_carry_forward() else { return };
         self.load_program(&program);
         self.pause_playback();
-        self.page = None;
+        self.overlay = None;
     }
 }
 
@@ -222,7 +222,7 @@ mod tests {
         assert_eq!(address, "stage=log");
         let mut reloaded = State::restore(state.to_saved_state());
         reloaded.open_startup_link(&address, true);
-        assert_eq!((reloaded.edited_program(), reloaded.home), (longer.as_str(), None));
+        assert_eq!((reloaded.edited_program(), reloaded.page), (longer.as_str(), None));
         open(&mut reloaded, "election");
         assert_eq!(reloaded.edited_program(), mine);
         assert!(reloaded.open_link_or_run_text("#stage=ninth").is_err());

@@ -1,6 +1,6 @@
 //! Playing a "break it" puzzle: the commands that it offers, and the ways in which an attempt fails.
 
-use actions::{AppPage, UiAction};
+use actions::{Action, AppPage};
 use lessons::assignment::fault_count;
 use sim::{Command, RunPosition, Span, TimedCommand};
 
@@ -45,16 +45,16 @@ impl State {
     /// Whether the run has ended without solving the open puzzle.
     pub fn is_puzzle_out_of_time(&self) -> bool {
         self.is_playback_at_end()
-            && self.working.is_none()
+            && self.seek_progress.is_none()
             && self.unsolved_puzzle().is_some_and(|open| !open.is_being_graded())
     }
 
     /// The actions that advance the run by one second. At the end of the run, they also show the result.
-    pub fn wait_a_second_actions(&self) -> impl Iterator<Item = UiAction> + use<> {
+    pub fn wait_a_second_actions(&self) -> impl Iterator<Item = Action> + use<> {
         let then = self.playback.shown_moment().at + Span::secs(1);
-        let result = (then >= self.playback.run().end)
-            .then_some(UiAction::Open(Some(AppPage::AssignmentInstructions)));
-        std::iter::once(UiAction::Seek(RunPosition::end_of(then))).chain(result)
+        let result =
+            (then >= self.playback.run().end).then_some(Action::Open(Some(AppPage::AssignmentInstructions)));
+        std::iter::once(Action::Seek(RunPosition::end_of(then))).chain(result)
     }
 
     /// Rewinds to the undone move, so that the learner can try another. `previous_commands` are the commands before the undo.
@@ -63,7 +63,7 @@ impl State {
             && let Some(undone) =
                 previous_commands.iter().find(|it| !self.playback.run().commands.contains(it))
         {
-            self.apply_action(UiAction::Seek(RunPosition::end_of(undone.at.at)));
+            self.apply_action(Action::Seek(RunPosition::end_of(undone.at.at)));
         }
     }
 
@@ -83,11 +83,11 @@ mod tests {
     use crate::problems::practice::find;
     use crate::storage::saved_state::SavedState;
     use actions::Selection;
-    use actions::command::Command as Key;
+    use actions::command::MenuCommand;
 
     fn started(id: &str) -> State {
         let mut state = State::at_welcome_screen(SavedState::default());
-        for action in [UiAction::Pace(16.0), find(id).unwrap().open_action(), UiAction::Open(None)] {
+        for action in [Action::Pace(16.0), find(id).unwrap().open_action(), Action::Open(None)] {
             state.apply_action(action);
             state.run_frames_until_idle();
         }
@@ -95,7 +95,7 @@ mod tests {
     }
 
     fn issue(state: &mut State, command: &str) {
-        state.apply_action(UiAction::Do(sim::command::parse_command(command).unwrap()));
+        state.apply_action(Action::Do(sim::command::parse_command(command).unwrap()));
         state.run_frames_until_idle();
     }
 
@@ -124,7 +124,7 @@ mod tests {
         issue(&mut state, "crash n1");
         let moved_at = state.playback.run().commands[0].at.at;
         wait(&mut state, 5);
-        state.apply_action(UiAction::Window(Key::Undo));
+        state.apply_action(Action::Menu(MenuCommand::Undo));
         state.run_frames_until_idle();
         assert_eq!(state.playback.shown_moment().at, moved_at);
     }
@@ -135,7 +135,7 @@ mod tests {
         issue(&mut state, "crash n3");
         wait(&mut state, 5);
         assert!(state.puzzle_feedback().unwrap().contains("crashed"));
-        state.apply_action(UiAction::Window(Key::Undo));
+        state.apply_action(Action::Menu(MenuCommand::Undo));
         state.run_frames_until_idle();
         assert_eq!(state.puzzle_feedback(), None);
     }
@@ -163,11 +163,11 @@ mod tests {
     fn the_end_of_the_run_shows_the_result_and_takes_no_more_commands() {
         let mut state = started("tea-for-two");
         wait(&mut state, 57);
-        assert_eq!((state.is_puzzle_out_of_time(), state.page), (false, None));
-        state.apply_action(UiAction::Window(Key::PlayOrPause));
+        assert_eq!((state.is_puzzle_out_of_time(), state.overlay), (false, None));
+        state.apply_action(Action::Menu(MenuCommand::PlayOrPause));
         while state.tick(0.1) {}
         assert_eq!(
-            (state.is_puzzle_out_of_time(), state.page),
+            (state.is_puzzle_out_of_time(), state.overlay),
             (true, Some(AppPage::AssignmentInstructions))
         );
         issue(&mut state, "pause n1");
@@ -180,7 +180,7 @@ mod tests {
         issue(&mut state, "hold n1-n2");
         issue(&mut state, "buy c1 jazz from rent");
         wait(&mut state, 1);
-        state.apply_action(UiAction::Select(Selection::Message(state.playback.view().flights[1].id)));
+        state.apply_action(Action::Select(Selection::Message(state.playback.view().in_flight[1].id)));
         issue(&mut state, "deliver n1->n2 refund");
         assert_eq!(state.selection, Selection::None);
         issue(&mut state, "release n1-n2");
@@ -224,7 +224,7 @@ mod tests {
             let side = [sim::ActorId::node(node)];
             matches!(
                 crate::workbench::faults::toggle_partition_command(&side, state.playback.view()),
-                Command::Mend(_)
+                Command::Reconnect(_)
             )
         });
         assert_eq!(reconnects, [true, false, true]);
@@ -308,7 +308,7 @@ mod tests {
         issue(&mut state, "snapshot c1 at n1");
         let later = state.playback.shown_moment().at + sim::Span::millis(500);
         state.playback.jump_to(sim::RunPosition::end_of(later));
-        let flight = &state.playback.view().flights[0];
+        let flight = &state.playback.view().in_flight[0];
         let menu = crate::workbench::faults::message_fault_menu(flight, state.lab());
         let offered = Vec::from_iter(menu.iter().map(|it| &it.command).filter(|it| state.offers_command(it)));
         assert!(offered.iter().any(|it| matches!(it, Command::Hold(_))));
@@ -321,6 +321,6 @@ mod tests {
         let menu = crate::workbench::faults::advanced_actor_fault_menu(sim::ActorId::node(2), state.lab());
         let offered = Vec::from_iter(menu.iter().map(|it| &it.command).filter(|it| state.offers_command(it)));
         assert!(offered.contains(&&sim::command::parse_command("leave n2").unwrap()));
-        assert!(offered.iter().all(|it| matches!(it, Command::Verb { .. })), "{offered:?}");
+        assert!(offered.iter().all(|it| matches!(it, Command::LabCommand { .. })), "{offered:?}");
     }
 }

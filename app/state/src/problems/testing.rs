@@ -107,7 +107,7 @@ impl State {
         self.playback.open_on_new_branch(run.clone(), failure.shown, &format!("test {}", result.name));
         self.seek(failure.shown);
         self.narration.summary_of_linked_run = None;
-        (self.page, self.selection, self.why) = (None, Selection::None, None);
+        (self.overlay, self.selection, self.why) = (None, Selection::None, None);
         self.rearm_alerts_after_run_edit();
         self.show_answer(Answer::Failure);
         // With its run, the link would open a summary.
@@ -127,7 +127,7 @@ impl State {
         self.follow_edits();
         let Some(open) = &mut self.assignment else { return (false, false) };
         let Some(suite) = &mut open.suite else { return (false, false) };
-        if self.page == Some(AppPage::SubmitAssignment) {
+        if self.overlay == Some(AppPage::SubmitAssignment) {
             suite.untested().into_iter().for_each(|index| suite.enqueue(index));
         }
         let was_passed = suite.is_passed();
@@ -139,7 +139,7 @@ impl State {
                 |it: &mut DebuggedFailure| matches!(it, DebuggedFailure::Awaited(i) if *i == index);
             let is_wanted = open.debugged_failure.take_if(is_awaited).is_some();
             self.save_test_results();
-            if is_wanted && self.page.is_none() && self.home.is_none() {
+            if is_wanted && self.overlay.is_none() && self.page.is_none() {
                 self.debug_test(index);
             }
         }

@@ -108,7 +108,7 @@ mod tests {
     use super::*;
     use crate::learning::lesson::ActiveLesson;
     use crate::storage::saved_state::SavedState;
-    use actions::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
+    use actions::{Action, RunEdit, SidePanelTab, ViolationSearchAction};
     use lessons::assignment::format::practice::built_in_text;
 
     /// The window at the challenge step of a lesson.
@@ -130,15 +130,15 @@ mod tests {
 
     /// Runs this program and searches until the challenge is passed or a failure is found.
     fn search_with(state: &mut State, program: &str) {
-        state.apply_action(UiAction::Edit(RunEdit::Code(program.to_owned())));
+        state.apply_action(Action::Edit(RunEdit::Code(program.to_owned())));
         state.pause_playback();
-        state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
-        state.apply_action(UiAction::Search(ViolationSearchAction::StartSearch));
+        state.apply_action(Action::ShowTab(SidePanelTab::ViolationSearch));
+        state.apply_action(Action::Search(ViolationSearchAction::StartSearch));
         while state.search.is_running() && !passed(state) {
             state.tick(0.1);
             testkit::sleep_between_polls();
         }
-        state.apply_action(UiAction::Search(ViolationSearchAction::StopSearch));
+        state.apply_action(Action::Search(ViolationSearchAction::StopSearch));
         state.run_frames_until_idle();
     }
 
@@ -173,8 +173,8 @@ mod tests {
             ActiveLesson::open_built_in_at_step("causal-broadcast", step, false).unwrap();
         let mut state = State::new(playback, SavedState::default());
         state.lesson = Some(lesson);
-        state.apply_action(UiAction::ShowTab(SidePanelTab::ViolationSearch));
-        state.apply_action(UiAction::Lesson(actions::LessonAction::PreviousStep));
+        state.apply_action(Action::ShowTab(SidePanelTab::ViolationSearch));
+        state.apply_action(Action::Lesson(actions::LessonAction::PreviousStep));
         assert_eq!(state.saved.layout.tab, SidePanelTab::CodeEditor);
     }
 
@@ -229,8 +229,8 @@ mod tests {
     #[test]
     fn easier_settings_and_a_narrower_goal_do_not_count() {
         let mut state = at_challenge("first-program");
-        state.apply_action(UiAction::Edit(RunEdit::Parameter("load=off".to_owned())));
-        state.apply_action(UiAction::Search(ViolationSearchAction::Choose(SearchGoal::Invariant(0))));
+        state.apply_action(Action::Edit(RunEdit::Parameter("load=off".to_owned())));
+        state.apply_action(Action::Search(ViolationSearchAction::Choose(SearchGoal::Invariant(0))));
         search_with(&mut state, "fn request(r) { reply(r, #{ echo: 0 }); }");
         assert!(!passed(&state) && state.search.latest_search().unwrap().smallest_failing_run().is_some());
         search_with(&mut state, "fn request(r) { reply(r, #{ echo: r.echo }); }");
@@ -240,7 +240,7 @@ mod tests {
     #[test]
     fn nothing_has_survived_while_the_run_on_screen_is_broken() {
         let mut state = at_challenge("first-program");
-        state.apply_action(UiAction::Edit(RunEdit::Code(
+        state.apply_action(Action::Edit(RunEdit::Code(
             "fn request(r) { reply(r, #{ echo: 0 }); }".to_owned(),
         )));
         state.playback.jump_to(RunPosition::end_of(Time::ZERO));

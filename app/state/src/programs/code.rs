@@ -165,7 +165,7 @@ impl State {
     pub fn program_traceback(&self) -> Option<&yours::Traceback> {
         let (node, _) = self.stopped_node()?;
         let trace = self.playback.trace();
-        let periods = &trace.story.lanes.iter().find(|lane| lane.actor == node)?.bands;
+        let periods = &trace.timeline.lanes.iter().find(|lane| lane.actor == node)?.bands;
         // The node has been down since the event in which it failed.
         trace.annotation(periods.iter().rfind(|period| period.event < self.playback.view().events)?.event)
     }
@@ -179,26 +179,26 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use actions::{RunEdit, UiAction};
+    use actions::{Action, RunEdit};
 
     #[test]
     fn a_program_is_restored_when_its_lab_is_reopened() {
         let mut state = State::at_welcome_screen(SavedState::default());
-        state.apply_action(UiAction::OpenLab("yours"));
-        state.apply_action(UiAction::Edit(RunEdit::Parameter("workload=echo".to_owned())));
+        state.apply_action(Action::OpenLab("yours"));
+        state.apply_action(Action::Edit(RunEdit::Parameter("workload=echo".to_owned())));
         let own = state.built_in_program_source().unwrap();
         let text = "fn request(r) {\n    reply(r, #{ echo: r.echo });\n}\n";
-        state.apply_action(UiAction::Edit(RunEdit::Code(text.to_owned())));
-        state.apply_action(UiAction::OpenLab("raft"));
+        state.apply_action(Action::Edit(RunEdit::Code(text.to_owned())));
+        state.apply_action(Action::OpenLab("raft"));
         let mut state = State::restore(SavedState::from_json(&state.to_saved_state().to_json()).unwrap());
-        state.apply_action(UiAction::OpenLab("yours"));
+        state.apply_action(Action::OpenLab("yours"));
         assert_eq!(
             (state.program_text(), state.built_in_program_source()),
             (Some(text), Some(own)),
             "with its settings"
         );
-        state.apply_action(UiAction::Edit(RunEdit::Code(own.to_owned())));
-        state.apply_action(UiAction::OpenLab("yours"));
+        state.apply_action(Action::Edit(RunEdit::Code(own.to_owned())));
+        state.apply_action(Action::OpenLab("yours"));
         let mut fresh = Run::new(state.lab());
         fresh.parameters.assign("language=python").unwrap();
         assert_eq!(state.playback.run(), &fresh, "afresh, once the lab's own is back");
@@ -207,8 +207,8 @@ mod tests {
     #[test]
     fn the_line_that_stopped_a_node_is_marked() {
         let mut state = State::at_welcome_screen(SavedState::default());
-        state.apply_action(UiAction::OpenLab("yours"));
-        state.apply_action(UiAction::Edit(RunEdit::Code(
+        state.apply_action(Action::OpenLab("yours"));
+        state.apply_action(Action::Edit(RunEdit::Code(
             "fn request(r) {\n    reply(r, nothing());\n}\n".to_owned(),
         )));
         state.playback.seek(RunPosition::end_of(Time::millis(3_000)));

@@ -379,14 +379,14 @@ impl State {
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::{LessonAction, RunEdit, UiAction};
+    use actions::{Action, LessonAction, RunEdit};
 
     const ELECTION: &str = "build-raft-election~implement";
     const LOG: &str = "build-raft-log~implement";
     const MINE: &str = "fn request(r) { reply(r, #{ leader: (), term: 0 }); }";
 
     fn open(state: &mut State, step: &str) {
-        state.apply_action(UiAction::Lesson(LessonAction::Begin(step.to_owned())));
+        state.apply_action(Action::Lesson(LessonAction::Begin(step.to_owned())));
         state.run_frames_until_idle();
     }
 
@@ -406,8 +406,8 @@ mod tests {
         state.save_program_draft(MINE);
         open(&mut state, "lost-write");
         open(&mut state, "build-raft-log");
-        state.apply_action(UiAction::Lesson(LessonAction::NextStep));
-        state.apply_action(UiAction::Lesson(LessonAction::NextStep));
+        state.apply_action(Action::Lesson(LessonAction::NextStep));
+        state.apply_action(Action::Lesson(LessonAction::NextStep));
         assert_eq!(state.program_text(), Some(MINE));
         assert_eq!(
             state.base_run_for_violation_search().unwrap().parameters.code().map(ProgramSource::text),
@@ -445,7 +445,7 @@ mod tests {
     fn a_program_that_passes_without_an_edit_reaches_the_next_stage() {
         let mut state = at(LOG);
         let program = format!("# mine\n{}", model("build-raft-store").unwrap());
-        state.apply_action(UiAction::Edit(RunEdit::Code(program.clone())));
+        state.apply_action(Action::Edit(RunEdit::Code(program.clone())));
         state.run_frames_until_idle();
         state.playback.record_violation_free_runs(&state.playback.parameters().clone(), 100);
         state.check_lesson_goal();
@@ -458,7 +458,7 @@ mod tests {
         for in_lesson in [true, false] {
             let mut state = at(ELECTION);
             if !in_lesson {
-                state.apply_action(UiAction::OpenLab("yours"));
+                state.apply_action(Action::OpenLab("yours"));
             }
             let first = format!("{}\n# one", state.program_text().unwrap());
             let second = format!("{first}\n# two");
@@ -466,7 +466,7 @@ mod tests {
             state.run_program(&first);
             state.save_program_draft(&second);
             assert_eq!(state.restorable_program_draft(), Some(second.as_str()));
-            state.apply_action(UiAction::Window(actions::command::Command::Undo));
+            state.apply_action(Action::Menu(actions::command::MenuCommand::Undo));
             assert_ne!(state.program_text(), Some(first.as_str()));
             assert_eq!(state.restorable_program_draft(), Some(second.as_str()));
         }

@@ -112,17 +112,17 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use actions::{LessonAction, RunEdit, UiAction};
+    use actions::{Action, LessonAction, RunEdit};
 
     const RHAI: &str = "fn request(r) {}";
     const PYTHON: &str = "class Node:\n    def request(self, r): pass\n";
 
     fn open(state: &mut State, step: &str) {
-        state.apply_action(UiAction::Lesson(LessonAction::Begin(step.to_owned())));
+        state.apply_action(Action::Lesson(LessonAction::Begin(step.to_owned())));
     }
 
     fn set(state: &mut State, assignment: &str) {
-        state.apply_action(UiAction::Edit(RunEdit::Parameter(assignment.to_owned())));
+        state.apply_action(Action::Edit(RunEdit::Parameter(assignment.to_owned())));
     }
 
     #[test]
@@ -163,7 +163,7 @@ mod tests {
     #[test]
     fn the_lab_opens_in_python_and_keeps_a_program_in_each_language() {
         let mut state = State::at_welcome_screen(SavedState::default());
-        state.apply_action(UiAction::OpenLab("yours"));
+        state.apply_action(Action::OpenLab("yours"));
         set(&mut state, "workload=echo");
         assert!(state.program_text().unwrap().starts_with("# Echo"));
         state.run_program(PYTHON);
@@ -173,7 +173,7 @@ mod tests {
         for (setting, program) in [("language=python", PYTHON), ("language=rhai", RHAI)] {
             set(&mut state, setting);
             assert_eq!(state.program_text(), Some(program));
-            state.apply_action(UiAction::OpenLab("yours"));
+            state.apply_action(Action::OpenLab("yours"));
             assert_eq!(state.program_text(), Some(program));
         }
     }

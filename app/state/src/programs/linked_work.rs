@@ -118,7 +118,7 @@ impl State {
     /// Remembers the page's address while the draft has edits that the address lacks. Another tab may overwrite the saved
     /// address, and a reload must still be told from a link.
     pub(crate) fn save_draft_address(&mut self, address: &str) {
-        if self.home.is_some() || self.is_editing_copy() || self.editor_text() == self.program_text() {
+        if self.page.is_some() || self.is_editing_copy() || self.editor_text() == self.program_text() {
             return;
         }
         let key = Key::DraftAddress(self.own_draft_id());

@@ -118,7 +118,7 @@ impl State {
 
     fn show_outside_program(&mut self, program: &str) -> Result<(), String> {
         self.run_outside_program(program)?;
-        (self.home, self.page) = (None, None);
+        (self.page, self.overlay) = (None, None);
         self.show_tab(SidePanelTab::CodeEditor);
         Ok(())
     }

@@ -2,23 +2,23 @@
 
 use super::deferred::is_saved_state_awaiting_download;
 use crate::{AppShellRequest, SavedState, State};
-use actions::{AppStateBackupAction, UiAction};
+use actions::{Action, AppStateBackupAction};
 
 impl State {
     /// Stores `backup_json`, a saved state that crashed the app or could not be read. Shows `message` in a toast with buttons to
     /// save the backup as a file and, if it contains a run, to reopen that run.
     pub fn offer_backup_recovery(&mut self, message: &str, backup_json: String) {
         let open = SavedState::from_json(&backup_json).is_ok_and(|saved| saved.has_open_run());
-        self.aside = Some(backup_json);
-        let mut buttons = vec![("Save as a file", UiAction::Aside(AppStateBackupAction::SaveToFile))];
+        self.backup = Some(backup_json);
+        let mut buttons = vec![("Save as a file", Action::Backup(AppStateBackupAction::SaveToFile))];
         if open {
-            buttons.insert(0, ("Reopen the run", UiAction::Aside(AppStateBackupAction::OpenBackedUpRun)));
+            buttons.insert(0, ("Reopen the run", Action::Backup(AppStateBackupAction::OpenBackedUpRun)));
         }
         self.toasts.show_with_buttons(message, buttons);
     }
 
     pub(crate) fn apply_backup_action(&mut self, action: AppStateBackupAction) {
-        let Some(backup_json) = self.aside.clone() else { return };
+        let Some(backup_json) = self.backup.clone() else { return };
         match action {
             AppStateBackupAction::OpenBackedUpRun => match SavedState::from_json(&backup_json) {
                 Ok(saved) => self.open_backed_up_run(&saved),
@@ -31,7 +31,7 @@ impl State {
                 self.requests.push(AppShellRequest::Save(name, backup_json.into_bytes()));
             }
             AppStateBackupAction::Delete => {
-                self.aside = None;
+                self.backup = None;
                 self.requests.push(AppShellRequest::DeleteSavedStateBackup);
             }
         }
@@ -39,7 +39,7 @@ impl State {
 
     fn open_backed_up_run(&mut self, saved: &SavedState) {
         if is_saved_state_awaiting_download(saved) {
-            return self.defer_until_downloaded(UiAction::Aside(AppStateBackupAction::OpenBackedUpRun));
+            return self.defer_until_downloaded(Action::Backup(AppStateBackupAction::OpenBackedUpRun));
         }
         let open = saved.lesson.as_ref().map(|(name, step)| saved.resume_lesson(name, *step));
         if let Some(Ok((course, playback))) = open {
@@ -66,15 +66,15 @@ mod tests {
         let saved = SavedState { run, ..SavedState::default() };
         let mut state = State::at_welcome_screen(SavedState::default());
         state.offer_backup_recovery("It stopped", saved.to_json());
-        assert_eq!(state.toasts.visible_toasts()[0].ways.len(), 2);
-        state.apply_action(UiAction::Aside(AppStateBackupAction::SaveToFile));
+        assert_eq!(state.toasts.visible_toasts()[0].buttons.len(), 2);
+        state.apply_action(Action::Backup(AppStateBackupAction::SaveToFile));
         let is_saved = |request: &AppShellRequest| matches!(request, AppShellRequest::Save(..));
         assert!(state.requests.iter().any(is_saved));
-        state.apply_action(UiAction::Aside(AppStateBackupAction::OpenBackedUpRun));
+        state.apply_action(Action::Backup(AppStateBackupAction::OpenBackedUpRun));
         assert_eq!(state.playback.run().commands.len(), 1);
-        state.apply_action(UiAction::Aside(AppStateBackupAction::Delete));
-        assert_eq!(state.aside, None);
+        state.apply_action(Action::Backup(AppStateBackupAction::Delete));
+        assert_eq!(state.backup, None);
         state.offer_backup_recovery("It cannot be read", "{".to_owned());
-        assert_eq!(state.toasts.visible_toasts().last().map(|toast| toast.ways.len()), Some(1));
+        assert_eq!(state.toasts.visible_toasts().last().map(|toast| toast.buttons.len()), Some(1));
     }
 }

@@ -114,11 +114,11 @@ impl State {
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
-    use actions::command::Command;
+    use actions::Action;
+    use actions::command::MenuCommand;
 
     /// Applies `actions`, one per frame, and returns the resulting state.
-    fn after(actions: impl IntoIterator<Item = UiAction>) -> State {
+    fn after(actions: impl IntoIterator<Item = Action>) -> State {
         let mut state = State::at_welcome_screen(SavedState::default());
         for action in actions {
             state.record_browser_entry();
@@ -132,7 +132,7 @@ mod tests {
         let mut state = after([
             Page::LESSONS.open_action(),
             Page::Labs.open_action(),
-            UiAction::OpenLab("paxos"),
+            Action::OpenLab("paxos"),
             editor_address::open_action(),
             Page::Project.open_action(),
         ]);
@@ -162,16 +162,16 @@ mod tests {
     #[test]
     fn undo_returns_to_the_entry_of_the_earlier_run() {
         let state =
-            after([UiAction::OpenLab("paxos"), UiAction::OpenLab("saga"), UiAction::Window(Command::Undo)]);
+            after([Action::OpenLab("paxos"), Action::OpenLab("saga"), Action::Menu(MenuCommand::Undo)]);
         assert_eq!((state.lab().about().id, state.browser_entry_index()), ("paxos", 1));
     }
 
     #[test]
     fn the_previous_entry_has_a_link() {
-        let state = after([Page::Labs.open_action(), UiAction::OpenLab("paxos")]);
+        let state = after([Page::Labs.open_action(), Action::OpenLab("paxos")]);
         assert_eq!(state.previous_browser_entry_link().as_deref(), Some("labs"));
 
-        let state = after([UiAction::OpenLab("paxos"), Page::Labs.open_action()]);
+        let state = after([Action::OpenLab("paxos"), Page::Labs.open_action()]);
         assert_eq!(state.previous_browser_entry_link(), Some(state.playback.shareable_link()));
     }
 }

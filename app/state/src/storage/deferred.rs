@@ -2,7 +2,7 @@
 //!
 //! Nothing changes in the meantime, so the open run and the saved progress are safe even if the download fails.
 
-use actions::UiAction;
+use actions::Action;
 use lessons::LessonFolder;
 
 use super::saved_state::SavedState;
@@ -16,11 +16,11 @@ use crate::links::problem_address::ProblemAddress;
 
 /// A user action that is postponed until the web app has downloaded the lessons and labs.
 pub(crate) struct ActionAwaitingDownload {
-    action: UiAction,
+    action: Action,
     /// What the action opens, for messages: "lesson", "editor", "board" or "lab".
     subject: &'static str,
     /// The actions that came with a request to open a lab, such as switching on one of its potholes.
-    follow_ups: Vec<UiAction>,
+    follow_ups: Vec<Action>,
     /// Whether the action was requested in the current frame.
     is_new: bool,
     /// The [`State::run_navigation_index`] when the action was deferred. If it changes, the user has opened another run and the
@@ -78,13 +78,13 @@ pub fn is_saved_state_awaiting_download(saved: &SavedState) -> bool {
 
 impl State {
     /// Postpones `action` until the lessons and labs have been downloaded. If the download has failed, retries it.
-    pub(crate) fn defer_until_downloaded(&mut self, action: UiAction) {
+    pub(crate) fn defer_until_downloaded(&mut self, action: Action) {
         downloads::retry_text_bundle_download();
         let subject = match &action {
-            UiAction::Lesson(_) => "lesson",
-            UiAction::OpenText(link) if is_linked_lesson_awaiting_download(link) => "lesson",
-            UiAction::OpenText(link) if leads_to_editor(link) => "editor",
-            UiAction::Do(_) => "board",
+            Action::Lesson(_) => "lesson",
+            Action::OpenText(link) if is_linked_lesson_awaiting_download(link) => "lesson",
+            Action::OpenText(link) if leads_to_editor(link) => "editor",
+            Action::Do(_) => "board",
             _ => "lab",
         };
         self.deferred_action = Some(ActionAwaitingDownload {
@@ -98,10 +98,9 @@ impl State {
 
     /// If opening a lab was postponed in this frame, returns the queue for the frame's remaining actions. They are meant for that
     /// lab, and must not change the open run.
-    pub(crate) fn follow_ups_of_deferred_lab(&mut self) -> Option<&mut Vec<UiAction>> {
+    pub(crate) fn follow_ups_of_deferred_lab(&mut self) -> Option<&mut Vec<Action>> {
         let deferred = self.deferred_action.as_mut()?;
-        (deferred.is_new && matches!(deferred.action, UiAction::OpenLab(_)))
-            .then_some(&mut deferred.follow_ups)
+        (deferred.is_new && matches!(deferred.action, Action::OpenLab(_))).then_some(&mut deferred.follow_ups)
     }
 
     /// Applies the postponed action if the lessons and labs have arrived, and otherwise tells the user that they are loading or have
@@ -166,7 +165,7 @@ mod tests {
         assert_eq!(messages(&state), [DOWNLOAD_FAILED_MESSAGE]);
         assert_eq!(state.to_saved_state(), before);
 
-        let (_, try_again) = state.toasts.visible_toasts()[0].ways[0].clone();
+        let (_, try_again) = state.toasts.visible_toasts()[0].buttons[0].clone();
         state.apply_action(try_again);
         assert_eq!(downloads::text_bundle_download_status(), LoadState::Loading);
         downloads::receive_text_bundle(FILE.to_owned());
@@ -177,9 +176,9 @@ mod tests {
     #[test]
     fn opening_another_run_cancels_the_lesson() {
         let mut state = loading();
-        state.apply_action(UiAction::Lesson(LessonAction::Begin("undoing".to_owned())));
+        state.apply_action(Action::Lesson(LessonAction::Begin("undoing".to_owned())));
         state.tick(0.0);
-        state.apply_action(UiAction::OpenLab("raft"));
+        state.apply_action(Action::OpenLab("raft"));
         downloads::receive_text_bundle(FILE.to_owned());
         state.tick(0.0);
         assert_eq!((open(&state), state.lab().about().id), (None, "raft"));
@@ -190,8 +189,8 @@ mod tests {
     fn another_lab_waits_for_its_code() {
         let mut other = State::at_welcome_screen(SavedState::default());
         let first_lesson = other.to_saved_state();
-        other.apply_action(UiAction::OpenLab("2pc"));
-        for action in [UiAction::OpenLab("2pc"), UiAction::OpenText(other.share_link())] {
+        other.apply_action(Action::OpenLab("2pc"));
+        for action in [Action::OpenLab("2pc"), Action::OpenText(other.share_link())] {
             let mut state = loading();
             assert!(is_saved_state_awaiting_download(&other.to_saved_state()));
             assert!(!is_saved_state_awaiting_download(&first_lesson));
@@ -208,11 +207,11 @@ mod tests {
     fn a_setting_that_comes_with_a_lab_waits_for_that_lab() {
         let mut state = loading();
         let before = state.playback.run().to_text(None, None);
-        state.apply_action(UiAction::OpenLab("paxos"));
-        state.apply_action(UiAction::Edit(RunEdit::Parameter("nodes=4".to_owned())));
+        state.apply_action(Action::OpenLab("paxos"));
+        state.apply_action(Action::Edit(RunEdit::Parameter("nodes=4".to_owned())));
         state.tick(0.0);
         assert_eq!(state.playback.run().to_text(None, None), before);
-        state.apply_action(UiAction::Say("Later actions do not wait".to_owned()));
+        state.apply_action(Action::Toast("Later actions do not wait".to_owned()));
         assert!(messages(&state).contains(&"Later actions do not wait"));
         downloads::receive_text_bundle(FILE.to_owned());
         state.tick(0.0);
@@ -223,9 +222,9 @@ mod tests {
     #[test]
     fn a_backup_reopens_its_lesson_once_the_text_has_arrived() {
         let mut state = loading();
-        state.aside =
+        state.backup =
             Some(SavedState { lesson: Some(("undoing".to_owned(), 1)), ..SavedState::default() }.to_json());
-        state.apply_action(UiAction::Aside(AppStateBackupAction::OpenBackedUpRun));
+        state.apply_action(Action::Backup(AppStateBackupAction::OpenBackedUpRun));
         assert!(state.is_welcome_screen());
         downloads::receive_text_bundle(FILE.to_owned());
         state.tick(0.0);

@@ -1,6 +1,6 @@
 //! Work that the desktop app of an earlier release saved opens whole.
 
-use actions::UiAction;
+use actions::Action;
 use sim::lab::code::files;
 
 use super::keys::Key;
@@ -30,7 +30,7 @@ fn restart(saved: SavedState, link: Option<&str>) -> State {
     if let Some(link) = link {
         state.open_startup_link(link, true);
     }
-    state.apply_action(UiAction::Open(None));
+    state.apply_action(Action::Open(None));
     state.run_frames_until_idle();
     state
 }

@@ -37,7 +37,7 @@ impl SuspendedRun {
     /// The number of trace records, as an estimate of memory use.
     fn estimated_size_in_records(&self) -> usize {
         let trace = self.playback.trace();
-        trace.story.arrows.len() + trace.story.operations.len() + trace.facts.len()
+        trace.timeline.arrows.len() + trace.timeline.operations.len() + trace.facts.len()
     }
 }
 
@@ -159,7 +159,7 @@ impl State {
             if self.assignment.as_ref().is_some_and(ActiveAssignment::is_task_page_next) {
                 self.show_assignment_task();
             }
-            self.home = None;
+            self.page = None;
             return self.apply_link_view_params(link);
         }
         let run = self.playback.run().clone();
@@ -239,44 +239,44 @@ impl State {
 mod tests {
     use super::*;
     use crate::SavedState;
-    use actions::command::Command as Key;
-    use actions::{LessonAction, UiAction};
+    use actions::command::MenuCommand;
+    use actions::{Action, LessonAction};
 
     fn crash(state: &mut State, node: u16) {
-        state.apply_action(UiAction::Do(sim::command::parse_command(&format!("crash n{node}")).unwrap()));
+        state.apply_action(Action::Do(sim::command::parse_command(&format!("crash n{node}")).unwrap()));
     }
 
     #[test]
     fn opening_another_run_loses_none() {
         let mut state = State::at_welcome_screen(SavedState::default());
-        state.apply_action(UiAction::OpenLab("raft"));
+        state.apply_action(Action::OpenLab("raft"));
         state.playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(1_500)));
         crash(&mut state, 2);
         let (raft, shown) = (state.playback.run().clone(), state.playback.shown_moment());
-        state.apply_action(UiAction::OpenLab("2pc"));
+        state.apply_action(Action::OpenLab("2pc"));
         crash(&mut state, 1);
         let bank = state.playback.run().clone();
-        state.apply_action(UiAction::OpenText("potholes 1\nlab dynamo 1\nat 1s crash n1\n".to_owned()));
-        state.apply_action(UiAction::Lesson(LessonAction::Begin("lost-write".to_owned())));
-        state.apply_action(UiAction::Window(Key::ShowWelcomeScreen));
+        state.apply_action(Action::OpenText("potholes 1\nlab dynamo 1\nat 1s crash n1\n".to_owned()));
+        state.apply_action(Action::Lesson(LessonAction::Begin("lost-write".to_owned())));
+        state.apply_action(Action::Menu(MenuCommand::ShowWelcomeScreen));
         assert_eq!((state.run_navigation_index(), state.is_welcome_screen()), (5, true));
         // Undo goes back run by run, and within a run command by command.
-        state.apply_action(UiAction::Window(Key::Undo));
+        state.apply_action(Action::Menu(MenuCommand::Undo));
         assert_eq!(state.lesson.as_ref().map(ActiveLesson::lesson_id), Some("lost-write"));
-        state.apply_action(UiAction::Window(Key::Undo));
+        state.apply_action(Action::Menu(MenuCommand::Undo));
         assert_eq!((state.playback.run().lab_id(), state.lesson.is_none()), ("dynamo", true));
         assert_eq!(state.playback.run().commands.len(), 1, "what a link brought is no command of one's own");
-        state.apply_action(UiAction::Window(Key::Undo));
+        state.apply_action(Action::Menu(MenuCommand::Undo));
         assert_eq!(state.playback.run(), &bank);
-        state.apply_action(UiAction::Window(Key::Undo));
+        state.apply_action(Action::Menu(MenuCommand::Undo));
         assert!(state.playback.run().commands.is_empty());
-        state.apply_action(UiAction::Window(Key::Undo));
+        state.apply_action(Action::Menu(MenuCommand::Undo));
         assert_eq!((state.playback.run(), state.playback.shown_moment()), (&raft, shown));
         // The browser's Back and Forward buttons navigate by position.
         assert!(state.navigate_to_history_index(3) && state.playback.run().lab_id() == "dynamo");
         assert!(state.navigate_to_history_index(1) && state.playback.run() == &raft);
         assert!(!state.navigate_to_history_index(9) && state.run_navigation_index() == 5);
-        state.apply_action(UiAction::OpenLab("saga"));
+        state.apply_action(Action::OpenLab("saga"));
         assert!(!state.navigate_run_history(false), "a new way has nothing ahead");
     }
 
@@ -285,19 +285,19 @@ mod tests {
         let mut state = State::at_welcome_screen(SavedState::default());
         (state.clipboard, state.collects) = (false, true);
         state.page_address = "http://class.example/#".to_owned();
-        state.aside = Some("{}".to_owned());
-        state.apply_action(UiAction::OpenLab("raft"));
-        state.apply_action(UiAction::Window(Key::ShowWelcomeScreen));
+        state.backup = Some("{}".to_owned());
+        state.apply_action(Action::OpenLab("raft"));
+        state.apply_action(Action::Menu(MenuCommand::ShowWelcomeScreen));
         assert!(state.is_welcome_screen());
         assert_eq!((state.clipboard, state.collects), (false, true));
         assert_eq!(state.page_address, "http://class.example/#");
-        assert_eq!(state.aside.as_deref(), Some("{}"));
+        assert_eq!(state.backup.as_deref(), Some("{}"));
     }
 
     #[test]
     fn a_reload_restores_the_page_and_another_link_adds_a_history_entry() {
         let mut state = State::at_welcome_screen(SavedState::default());
-        state.apply_action(UiAction::OpenLab("raft"));
+        state.apply_action(Action::OpenLab("raft"));
         state.pause_playback();
         state.playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(1_500)));
         crash(&mut state, 2);
@@ -323,7 +323,7 @@ mod tests {
     fn the_back_stack_is_bounded() {
         let mut state = State::at_welcome_screen(SavedState::default());
         for _ in 0..MAX_BACK_STACK_RUNS + 5 {
-            state.apply_action(UiAction::OpenLab("raft"));
+            state.apply_action(Action::OpenLab("raft"));
         }
         assert_eq!(state.navigation_history.back_stack.len(), MAX_BACK_STACK_RUNS);
         let back = (0..).take_while(|_| state.navigate_run_history(true)).count();

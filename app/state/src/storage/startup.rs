@@ -17,7 +17,7 @@ impl State {
             return State::at_welcome_screen(saved);
         }
         let mut state = State::restore_last_visit(saved);
-        state.home = (!state.is_welcome_screen()).then_some(AppPage::Home);
+        state.page = (!state.is_welcome_screen()).then_some(AppPage::Home);
         state
     }
 
@@ -84,7 +84,7 @@ impl State {
             clipboard: self.clipboard,
             collects: self.collects,
             page_address: self.page_address.clone(),
-            aside: self.aside.take(),
+            backup: self.backup.take(),
             ..State::at_welcome_screen(saved)
         };
         std::mem::replace(self, welcome)

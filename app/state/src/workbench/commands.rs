@@ -1,6 +1,6 @@
 //! Changes the open run, or the position in it: commands, edits, seeking and "Run until".
 
-use actions::{RunEdit, Selection, UiAction};
+use actions::{Action, RunEdit, Selection};
 use run::Playback;
 use run::moves::ModeCommand;
 use sim::{Command, RunPosition, Time};
@@ -26,7 +26,7 @@ impl State {
         if ModeCommand::of(&command).is_some() && !downloads::are_downloaded_texts_ready() {
             // The board opens at the moment that the learner chose.
             self.pause_playback();
-            return self.defer_until_downloaded(UiAction::Do(command));
+            return self.defer_until_downloaded(Action::Do(command));
         }
         self.fix_given_commands();
         // A move replaces every later one.
@@ -104,7 +104,7 @@ impl State {
             Some(command) => {
                 let mut message = self.playback.describe_command_effect(&command);
                 // “Reconnect” appears under the pointer that has just clicked “Partition”.
-                if matches!(command, Command::Mend(_)) {
+                if matches!(command, Command::Reconnect(_)) {
                     message.insert_str(0, "If you reconnect: ");
                 }
                 Some((command, message))
@@ -143,7 +143,7 @@ impl State {
             reached = self.playback.run_until(&holds, limit, EVENTS_PER_WORK_LIMIT_CHECK);
             ended = self.playback.shown_event_count().0 < before.0 + EVENTS_PER_WORK_LIMIT_CHECK;
             let trace = self.playback.trace();
-            let records = trace.story.arrows.len() + trace.story.operations.len() + trace.facts.len();
+            let records = trace.timeline.arrows.len() + trace.timeline.operations.len() + trace.facts.len();
             budget = budget.saturating_sub(
                 EVENTS_PER_WORK_LIMIT_CHECK * (WORK_UNITS_PER_CLUSTER_INSPECTION + records as u64),
             );

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use actions::Selection;
-use actions::command::Command as Key;
+use actions::command::MenuCommand;
 use actions::fault_controls::{self, Control, LabFaults};
 pub use actions::fault_controls::{
     DEFAULT_CLOCK_DRIFT_PPB, DEFAULT_CLOCK_JUMP, DEFAULT_SLOWDOWN_FACTOR, message_selector,
@@ -28,22 +28,22 @@ pub fn actor_selector(actor: ActorId) -> ActorSelector {
 /// # Errors
 /// A message for the user, if the fault applies to nothing in the selection.
 pub fn commands_for_fault_key(
-    key: Key,
+    key: MenuCommand,
     selection: &Selection,
     view: &ClusterView,
     lab: &dyn Lab,
 ) -> Result<Vec<Command>, String> {
-    if key == Key::HealAllFaults {
+    if key == MenuCommand::HealAllFaults {
         return Ok(vec![Command::Heal(Vec::new())]);
     }
-    if let (Key::PartitionNodes, Selection::Link(from, to)) = (key, selection) {
+    if let (MenuCommand::PartitionNodes, Selection::Link(from, to)) = (key, selection) {
         return Ok(vec![partition_link_command(*from, *to)]);
     }
     let actors = selection.actors();
     if actors.is_empty() {
         return Err(FAULT_NEEDS_SELECTION_MESSAGE.to_owned());
     }
-    if key == Key::PartitionNodes {
+    if key == MenuCommand::PartitionNodes {
         return Ok(vec![toggle_partition_command(actors, view)]);
     }
     let each = actors
@@ -60,45 +60,45 @@ pub fn commands_for_fault_key(
 
 /// Returns the simulator command that applies `key`, a UI command such as `CrashNode`, to `actor`. If that crash, pause, slowdown
 /// or disk fault is already active, the command undoes it instead. `None` if the fault does not apply to this actor.
-pub fn toggle_fault_command(key: Key, actor: &ActorView, lab: &dyn Lab) -> Option<Command> {
+pub fn toggle_fault_command(key: MenuCommand, actor: &ActorView, lab: &dyn Lab) -> Option<Command> {
     let who = actor_selector(actor.id);
     let is_down = matches!(actor.status, ActorStatus::Down | ActorStatus::NotStarted);
     Some(match key {
-        Key::CrashNode if actor.id.is_client() => return None,
-        Key::CrashNode if is_down => Command::Restart(who),
-        Key::CrashNode => Command::Crash { who, keep: None, torn: false },
-        Key::PauseNode if is_down => return None,
-        Key::PauseNode if actor.status == ActorStatus::Paused => Command::Resume(who),
-        Key::PauseNode => Command::Pause { who, span: None },
-        Key::SlowDownNode => Command::Slow {
+        MenuCommand::CrashNode if actor.id.is_client() => return None,
+        MenuCommand::CrashNode if is_down => Command::Restart(who),
+        MenuCommand::CrashNode => Command::Crash { who, keep: None, torn: false },
+        MenuCommand::PauseNode if is_down => return None,
+        MenuCommand::PauseNode if actor.status == ActorStatus::Paused => Command::Resume(who),
+        MenuCommand::PauseNode => Command::Pause { who, span: None },
+        MenuCommand::SlowDownNode => Command::Slow {
             who,
             factor: if actor.slow > 1 { 1 } else { DEFAULT_SLOWDOWN_FACTOR },
             span: None,
         },
-        Key::InjectClockFault => {
+        MenuCommand::InjectClockFault => {
             Command::Clock { who, change: ClockChange::Step(DEFAULT_CLOCK_JUMP.0 as i64), span: None }
         }
-        Key::InjectDiskFault if actor.id.is_client() => return None,
-        Key::InjectDiskFault if !actor.disk.is_empty() => {
+        MenuCommand::InjectDiskFault if actor.id.is_client() => return None,
+        MenuCommand::InjectDiskFault if !actor.disk.is_empty() => {
             Command::Disk { who, change: DiskFaultOrRepair::Healthy, span: None }
         }
-        Key::InjectDiskFault => {
+        MenuCommand::InjectDiskFault => {
             Command::Disk { who, change: DiskFaultOrRepair::Slow(DEFAULT_SLOWDOWN_FACTOR), span: None }
         }
-        Key::FireTimer if is_down || actor.id.is_client() => return None,
-        Key::FireTimer => Command::Fire { who, timer: Arc::from(*lab.timers().first()?) },
+        MenuCommand::FireTimer if is_down || actor.id.is_client() => return None,
+        MenuCommand::FireTimer => Command::Fire { who, timer: Arc::from(*lab.timers().first()?) },
         _ => return None,
     })
 }
 
 /// Returns the button label for `key`, a UI command that injects a fault, such as `CrashNode`. The label says what the button
 /// would do to `actor` now, such as "Restart" for a crashed node.
-pub fn fault_button_label(key: Key, actor: &ActorView) -> &'static str {
+pub fn fault_button_label(key: MenuCommand, actor: &ActorView) -> &'static str {
     match key {
-        Key::CrashNode if matches!(actor.status, ActorStatus::Down) => "Restart",
-        Key::CrashNode if matches!(actor.status, ActorStatus::NotStarted) => "Start",
-        Key::PauseNode if actor.status == ActorStatus::Paused => "Resume",
-        Key::SlowDownNode if actor.slow > 1 => "Normal speed",
+        MenuCommand::CrashNode if matches!(actor.status, ActorStatus::Down) => "Restart",
+        MenuCommand::CrashNode if matches!(actor.status, ActorStatus::NotStarted) => "Start",
+        MenuCommand::PauseNode if actor.status == ActorStatus::Paused => "Resume",
+        MenuCommand::SlowDownNode if actor.slow > 1 => "Normal speed",
         _ => key.entry().label,
     }
 }
@@ -110,11 +110,13 @@ pub fn toggle_partition_command(actors: &[ActorId], view: &ClusterView) -> Comma
     let is_wanted =
         |side: &Vec<ActorId>| side.len() == wanted.len() && side.iter().all(|it| wanted.contains(it));
     let existing = view.broken.iter().find(|broken| {
-        matches!(broken.mend, Command::Mend(_)) && !broken.one_way && broken.sides.iter().any(is_wanted)
+        matches!(broken.mend, Command::Reconnect(_)) && !broken.one_way && broken.sides.iter().any(is_wanted)
     });
     match existing {
         Some(broken) => broken.mend.clone(),
-        None => Command::Cut { groups: vec![wanted.into_iter().map(actor_selector).collect()], span: None },
+        None => {
+            Command::Partition { groups: vec![wanted.into_iter().map(actor_selector).collect()], span: None }
+        }
     }
 }
 
@@ -164,7 +166,7 @@ fn operator_commands(actor: ActorId, lab: &dyn Lab) -> impl Iterator<Item = Faul
         .filter(move |it| actor.is_node() && !it.client && it.usage.split(' ').count() == 2);
     specs.map(move |spec| FaultMenuItem {
         label: sim::kit::capitalized(&lab.names().title(sim::names::NameKind::LabCommand, spec.name)),
-        command: Command::Verb {
+        command: Command::LabCommand {
             verb: spec.name.into(),
             who: actor_selector(actor),
             words: Default::default(),
@@ -187,21 +189,21 @@ impl crate::State {
             {
                 false
             }
-            Command::Cut { .. } | Command::CutOneWay { .. }
-                if faults
-                    .clone()
-                    .any(|fault| matches!(&fault.mend, Command::Mend(Some(cut)) if **cut == *command)) =>
+            Command::Partition { .. } | Command::PartitionOneWay { .. }
+                if faults.clone().any(
+                    |fault| matches!(&fault.mend, Command::Reconnect(Some(cut)) if **cut == *command),
+                ) =>
             {
                 false
             }
-            Command::CutOneWay { from, to, .. }
+            Command::PartitionOneWay { from, to, .. }
                 if let ([ActorSelector::Actor(from)], [ActorSelector::Actor(to)]) = (&from[..], &to[..])
                     && faults.clone().any(|fault| !fault.one_way && separates(fault, *from, *to)) =>
             {
                 false
             }
             Command::Heal(_) => faults.next().is_some(),
-            Command::Verb { .. } => self.playback.validate_command(command).is_ok(),
+            Command::LabCommand { .. } => self.playback.validate_command(command).is_ok(),
             _ => !self.is_forbidden_by_puzzle(command),
         }
     }
@@ -210,7 +212,8 @@ impl crate::State {
 /// Whether `fault` is a partition with `a` and `b` on different sides.
 pub fn separates(fault: &sim::view::ActiveFault, a: ActorId, b: ActorId) -> bool {
     let sides_of = |id| (0..fault.sides.len()).filter(move |side| fault.sides[*side].contains(&id));
-    matches!(fault.mend, Command::Mend(_)) && sides_of(a).any(|one| sides_of(b).any(|other| one != other))
+    matches!(fault.mend, Command::Reconnect(_))
+        && sides_of(a).any(|one| sides_of(b).any(|other| one != other))
 }
 
 /// The menu of faults for a link.

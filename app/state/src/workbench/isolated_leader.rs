@@ -1,8 +1,8 @@
 //! Pauses a playing run when the user isolates the selected leader. Such a leader steps down within moments, which would leave
 //! no time to send it a request.
 
-use actions::command::Command as Key;
-use actions::{Selection, UiAction};
+use actions::command::MenuCommand;
+use actions::{Action, Selection};
 use run::Playback;
 use sim::trace::timeline_data::RoleCategory;
 use sim::{ActorId, Command, Span};
@@ -18,21 +18,20 @@ const MAX_EVENTS_WHILE_WAITING: u64 = 500;
 impl State {
     /// Like [`State::apply_action`], but pauses if the action isolates the selected leader. The run resumes when the user issues
     /// the next command or closes the card.
-    pub fn apply_user_action(&mut self, action: UiAction) {
-        if matches!(action, UiAction::Preview(_)) {
+    pub fn apply_user_action(&mut self, action: Action) {
+        if matches!(action, Action::Preview(_)) {
             return self.apply_action(action);
         }
-        let resumes =
-            matches!(action, UiAction::Do(_) | UiAction::Mend(_) | UiAction::Select(Selection::None));
+        let resumes = matches!(action, Action::Do(_) | Action::Select(Selection::None));
         // The user may prefer to send the request from a client's card.
-        let keeps_waiting = !resumes && matches!(action, UiAction::Select(_) | UiAction::ShowTab(_));
+        let keeps_waiting = !resumes && matches!(action, Action::Select(_) | Action::ShowTab(_));
         if !keeps_waiting && self.isolated_leader.take().is_some() && resumes {
             self.pace.motion = PlaybackDirection::Forwards;
         }
         let isolates = |leader: &ActorId| {
             let toggle = faults::toggle_partition_command(&[*leader], self.playback.view());
-            matches!(toggle, Command::Cut { .. })
-                && [UiAction::Window(Key::PartitionNodes), UiAction::Do(toggle)].contains(&action)
+            matches!(toggle, Command::Partition { .. })
+                && [Action::Menu(MenuCommand::PartitionNodes), Action::Do(toggle)].contains(&action)
         };
         let is_free_play = self.pace.motion == PlaybackDirection::Forwards && self.lesson.is_none();
         if let Some(leader) = self.selected_leader().filter(|leader| is_free_play && isolates(leader)) {

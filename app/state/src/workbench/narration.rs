@@ -33,7 +33,7 @@ fn describe_latest_event(playback: &Playback) -> String {
     let trace = playback.trace();
     let fact = trace.facts.previous_significant_fact_index(trace.facts.first_fact_index_from_event(events));
     let fact = fact.and_then(|index| trace.facts.get(index));
-    let marks = &trace.story.marks;
+    let marks = &trace.timeline.marks;
     let mark =
         marks[..marks.partition_point(|mark| mark.event < events)].iter().rfind(|it| !it.nothing_to_do);
     let describe =
@@ -89,10 +89,10 @@ impl State {
         let trace = self.playback.trace();
         let record = trace.event(event)?;
         let command = match record.kind {
-            EventKind::Command(index) => trace.story.marks.get(index as usize),
+            EventKind::Command(index) => trace.timeline.marks.get(index as usize),
             _ => None,
         };
-        let sentence = match (command, trace.facts.iter_for_event(event).find(|fact| fact.matters)) {
+        let sentence = match (command, trace.facts.iter_for_event(event).find(|fact| fact.is_key_event)) {
             (Some(command), _) => run::moves::describe_executed(trace, command),
             (None, Some(fact)) => fact.sentence.to_string(),
             (None, None) => run::on_demand::call(|| run::debug::describe_event(&self.playback, event)),

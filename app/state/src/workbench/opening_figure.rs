@@ -65,7 +65,7 @@ mod tests {
     use crate::pages::gallery::all_gallery_failures;
     use crate::problems::practice;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
 
     fn fresh() -> State {
         State::at_welcome_screen(SavedState::default())
@@ -144,7 +144,7 @@ mod tests {
         let mut state = fresh();
         state.wide = true;
         for (lab, shows_editor) in [("chord", false), ("yours", true)] {
-            state.apply_action(UiAction::OpenLab(lab));
+            state.apply_action(Action::OpenLab(lab));
             assert_eq!((state.has_editor(), state.is_inspector_shown()), (true, shows_editor), "{lab}");
 
             let link = format!("#{}&explore=on", state.playback.shareable_link());

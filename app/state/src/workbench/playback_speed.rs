@@ -203,12 +203,12 @@ pub fn target_playback_rate(view: &ClusterView, next_event_at: Option<Time>) -> 
 /// The messages that are still travelling, which excludes those held on a link or queued at their receiver.
 fn messages_still_travelling(view: &ClusterView) -> impl Iterator<Item = &InFlightMessageView> {
     let now = view.moment.at;
-    view.flights.iter().filter(move |flight| !flight.held && !flight.waiting && flight.arrives > now)
+    view.in_flight.iter().filter(move |flight| !flight.held && !flight.waiting && flight.arrives > now)
 }
 
 /// Whether a significant message is in flight: one that is not routine and will not be dropped by a partition.
 pub fn is_significant_message_in_flight(view: &ClusterView) -> bool {
-    messages_still_travelling(view).any(|flight| !flight.routine && !flight.doomed)
+    messages_still_travelling(view).any(|flight| !flight.routine && !flight.will_be_lost)
 }
 
 fn playback_rate_for_message(flight: &InFlightMessageView) -> f64 {
@@ -226,9 +226,9 @@ mod tests {
             moment: RunPosition::at(Time::millis(100)),
             events: EventId(0),
             actors: Vec::new(),
-            flights,
+            in_flight: flights,
             broken: Vec::new(),
-            strips: vec![],
+            state_panels: vec![],
             links: Vec::new(),
         }
     }
@@ -242,14 +242,14 @@ mod tests {
             number: 1,
             label: String::new(),
             detail: String::new(),
-            asks: true,
+            is_request: true,
             routine,
             bytes: 100,
             sent: Time::millis(sent),
             arrives: Time::millis(arrives),
             held: false,
             waiting: false,
-            doomed: false,
+            will_be_lost: false,
         }
     }
 

@@ -1,6 +1,6 @@
 //! The selection, and the card or side panel that shows it.
 
-use actions::{Selection, SidePanelTab, UiAction};
+use actions::{Action, Selection, SidePanelTab};
 use sim::ActorId;
 use sim::kit::join_as_prose_list;
 
@@ -25,7 +25,7 @@ impl State {
             Selection::Message(_) if is_in_scene => true,
             Selection::Actor(_) | Selection::Actors(_) | Selection::Link(..) => self.beside.is_none(),
             Selection::Message(id) => {
-                self.beside.is_none() && self.playback.view().flights.iter().any(|flight| flight.id == *id)
+                self.beside.is_none() && self.playback.view().in_flight.iter().any(|flight| flight.id == *id)
             }
             _ => false,
         };
@@ -58,9 +58,9 @@ impl State {
         let actor = ActorId::node(number);
         if self.playback.view().actor(actor).is_some() {
             self.apply_action(if extend_selection {
-                UiAction::Toggle(actor)
+                Action::Toggle(actor)
             } else {
-                UiAction::Select(Selection::Actor(actor))
+                Action::Select(Selection::Actor(actor))
             });
         }
     }

@@ -111,7 +111,7 @@ impl State {
     pub(crate) fn check_things_to_try(&mut self, frame_seconds: f64) {
         let count_done = |items: &[ThingToTry]| items.iter().filter(|item| item.is_done).count();
         let before = count_done(self.things_to_try());
-        if let Some(list) = self.narration.things_to_try.as_mut().filter(|_| self.working.is_none()) {
+        if let Some(list) = self.narration.things_to_try.as_mut().filter(|_| self.seek_progress.is_none()) {
             list.check(&self.playback, self.pace.is_playing().then_some(frame_seconds));
         }
         if count_done(self.things_to_try()) > before {
@@ -127,21 +127,21 @@ impl State {
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
     use sim::Time;
 
     /// Opens the lab, plays it for 15 s with these commands, and returns which things are ticked.
     fn ticks(lab: &'static str, commands: &str) -> Vec<bool> {
         let mut state = State::at_welcome_screen(SavedState::default());
-        state.apply_action(UiAction::OpenLab(lab));
+        state.apply_action(Action::OpenLab(lab));
         let play_to = |state: &mut State, time| {
-            state.apply_action(UiAction::Seek(RunPosition::end_of(time).max(state.playback.shown_moment())));
+            state.apply_action(Action::Seek(RunPosition::end_of(time).max(state.playback.shown_moment())));
             state.run_frames_until_idle();
         };
         for text in commands.split(';').filter(|text| !text.is_empty()) {
             let timed = run::format::text_format::parse_timed_command(text.trim()).unwrap();
             play_to(&mut state, timed.at.at);
-            state.apply_action(UiAction::Do(timed.command));
+            state.apply_action(Action::Do(timed.command));
         }
         (1..=15).for_each(|second| play_to(&mut state, Time::millis(1_000 * second)));
         state.things_to_try().iter().map(|item| item.is_done).collect()

@@ -29,12 +29,12 @@ impl State {
 
     fn view_ids(&self) -> impl Iterator<Item = &'static str> {
         let has_state_table = self.has_state_table();
-        let strips = self.displayed_view().strips.iter().map(|strip| strip.title);
+        let strips = self.displayed_view().state_panels.iter().map(|strip| strip.title);
         let strips = strips.filter(move |id| *id != STATE_TABLE_ID || has_state_table);
         let overview = self.lab().has_whiteboard().then_some(OVERVIEW_TAB_ID);
         let rules = self.has_rule_card().then_some(RULES_TAB_ID);
         // A lesson chooses its own diagrams, and a lab's own view keeps its ID.
-        let has_own = self.displayed_view().strips.iter().any(|strip| strip.title == MESSAGES_TAB_ID);
+        let has_own = self.displayed_view().state_panels.iter().any(|strip| strip.title == MESSAGES_TAB_ID);
         let messages = (self.lesson.is_none() && !has_own).then_some(MESSAGES_TAB_ID);
         overview
             .into_iter()
@@ -58,7 +58,7 @@ impl State {
 
     /// The ID of the view that a link, a lesson or a command line names by its ID or title.
     pub fn find_view(&self, name: &str) -> Option<&'static str> {
-        let strips = self.displayed_view().strips.iter().map(|strip| strip.title);
+        let strips = self.displayed_view().state_panels.iter().map(|strip| strip.title);
         self.view_ids().chain(strips).find(|id| self.view_matches_name(id, name))
     }
 
@@ -110,7 +110,7 @@ impl State {
     /// The lab-specific view in the selected tab, or `None` if that tab is Overview, Charts or Rules.
     pub fn active_lab_view(&self) -> Option<&StatePanel> {
         let title = self.active_view_id();
-        self.displayed_view().strips.iter().find(|strip| strip.title == title)
+        self.displayed_view().state_panels.iter().find(|strip| strip.title == title)
     }
 
     /// Whether Charts is the selected tab below the cluster diagram.
@@ -200,7 +200,7 @@ impl State {
 mod tests {
     use super::*;
     use crate::storage::saved_state::SavedState;
-    use actions::UiAction;
+    use actions::Action;
     use run::{Playback, Run};
 
     fn state() -> State {
@@ -217,14 +217,14 @@ mod tests {
             [OVERVIEW_TAB_ID, "Logs", MESSAGES_TAB_ID, CHARTS_TAB_ID, RULES_TAB_ID]
         );
         assert_eq!(state.active_view_id(), OVERVIEW_TAB_ID);
-        state.apply_action(UiAction::ShowStrip(CHARTS_TAB_ID.to_owned()));
+        state.apply_action(Action::ShowView(CHARTS_TAB_ID.to_owned()));
         assert!(state.is_charts_tab_shown() && state.active_lab_view().is_none());
         let again = SavedState::from_json(&state.to_saved_state().to_json()).unwrap();
         assert_eq!(again.layout.shelves["raft"].strip, CHARTS_TAB_ID);
         state.show_next_view();
         state.show_next_view();
         assert_eq!(state.active_view_id(), OVERVIEW_TAB_ID);
-        state.apply_action(UiAction::ShowStrip("Ledger".to_owned()));
+        state.apply_action(Action::ShowView("Ledger".to_owned()));
         assert_eq!(state.active_view_id(), OVERVIEW_TAB_ID, "what the lab does not have is the first");
     }
 
@@ -244,11 +244,11 @@ mod tests {
     fn charts_can_be_toggled_up_to_the_limit() {
         let mut state = state();
         assert_eq!(state.selected_chart_ids(), ["operations", "latency"]);
-        state.apply_action(UiAction::TogglePlot("latency".to_owned()));
-        state.apply_action(UiAction::TogglePlot("measure elections".to_owned()));
+        state.apply_action(Action::TogglePlot("latency".to_owned()));
+        state.apply_action(Action::TogglePlot("measure elections".to_owned()));
         assert_eq!(state.selected_chart_ids(), ["operations", "measure elections"]);
         for number in 0..MAX_CHARTS_SHOWN + 3 {
-            state.apply_action(UiAction::TogglePlot(format!("fact x {number}")));
+            state.apply_action(Action::TogglePlot(format!("fact x {number}")));
         }
         assert_eq!(state.selected_chart_ids().len(), MAX_CHARTS_SHOWN);
     }

@@ -20,8 +20,12 @@ impl egui_kittest::TestRenderer for PointerRenderer {
         let mut shapes = output.shapes.clone();
         shapes.push(ClippedShape::new(window, context.input(|input| pointer_shape(&input.pointer))));
         let size = [window.width(), window.height()].map(|side| (side * scale).round() as usize);
-        let image =
-            self.0.draw_frame(&context.tessellate(shapes, scale), size, scale, palette_of(context).ground);
+        let image = self.0.draw_frame(
+            &context.tessellate(shapes, scale),
+            size,
+            scale,
+            palette_of(context).background,
+        );
         Ok(RgbaImage::from_raw(size[0] as u32, size[1] as u32, image.as_raw().to_vec()).unwrap())
     }
 }

@@ -2,8 +2,8 @@
 
 use std::sync::LazyLock;
 
-use actions::command::Command;
-use actions::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
+use actions::command::MenuCommand;
+use actions::{Action, RunEdit, SidePanelTab, ViolationSearchAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers};
 use egui_kittest::kittest::Queryable;
@@ -27,7 +27,7 @@ pub(super) fn program(file: &str) -> &'static str {
 
 pub(super) fn paste(window: &mut Window, program: &str) {
     // The settings or a failure's diagram may cover the editor.
-    act(window, UiAction::Window(Command::EditProgram));
+    act(window, Action::Menu(MenuCommand::EditProgram));
     window.get_by_role(Role::MultilineTextInput).focus();
     window.run_steps(2);
     window.key_press_modifiers(Modifiers::COMMAND, Key::A);
@@ -49,10 +49,10 @@ fn test(window: &mut Window, program: &str) -> Run {
 /// Opens the lab and chooses the workload.
 pub(super) fn broadcast_lab() -> Window {
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.apply_action(UiAction::OpenLab("yours"));
+    state.apply_action(Action::OpenLab("yours"));
     let mut window = open(state);
 
-    act(&mut window, UiAction::Window(Command::ShowLabSettings));
+    act(&mut window, Action::Menu(MenuCommand::ShowLabSettings));
     window.get_by_role_and_label(Role::RadioButton, "Broadcast").click_accesskit();
     window.run_steps(3);
     window
@@ -91,7 +91,7 @@ fn every_test_has_the_same_task() {
     assert!(shows(&window, "which is in the editor") && shows(&window, "workload=broadcast"));
 
     paste(&mut window, RAISES);
-    act(&mut window, UiAction::ShowTab(SidePanelTab::ViolationSearch));
+    act(&mut window, Action::ShowTab(SidePanelTab::ViolationSearch));
     assert!(shows(&window, "Out of date") && !shows(&window, "No violation found"));
     press(&mut window, "Test this version");
     finish_search(&mut window);
@@ -106,12 +106,12 @@ fn the_task_survives_a_restart_a_link_and_reopening_the_lab() {
 
     let mut state = restart(&window);
     assert_eq!((state.playback.run(), state.playback.chosen_run().to_setup()), (&failure, chosen.clone()));
-    state.apply_action(UiAction::OpenText(link));
+    state.apply_action(Action::OpenText(link));
     assert_eq!(state.playback.chosen_run().to_setup(), chosen);
 
     let mut state = restart(&window);
-    state.apply_action(UiAction::Edit(RunEdit::Code(RAISES.to_owned())));
-    state.apply_action(UiAction::OpenLab("yours"));
+    state.apply_action(Action::Edit(RunEdit::Code(RAISES.to_owned())));
+    state.apply_action(Action::OpenLab("yours"));
     assert_eq!(state.playback.run().to_setup().parameters, chosen.parameters);
 }
 
@@ -120,12 +120,12 @@ fn a_setting_that_is_changed_while_a_failure_is_open_counts() {
     let (mut window, chosen) = after_first_failure();
     let shrunk_nodes = window.state().state().playback.run().parameters.get_integer("nodes");
     let set = |window: &mut Window, setting: &str| {
-        act(window, UiAction::Edit(RunEdit::Parameter(setting.to_owned())))
+        act(window, Action::Edit(RunEdit::Parameter(setting.to_owned())))
     };
     let task = |window: &Window| window.state().state().playback.chosen_run().to_setup();
 
     set(&mut window, "nodes=4");
-    act(&mut window, UiAction::Edit(RunEdit::Seed(77)));
+    act(&mut window, Action::Edit(RunEdit::Seed(77)));
     let mut expected = chosen.with_seed(77);
     expected.parameters.assign("nodes=4").unwrap();
     assert_eq!(task(&window), expected);
@@ -139,7 +139,7 @@ fn a_setting_that_is_changed_while_a_failure_is_open_counts() {
     );
 
     for _ in 0..3 {
-        act(&mut window, UiAction::Window(Command::Undo));
+        act(&mut window, Action::Menu(MenuCommand::Undo));
     }
     assert_eq!(task(&window), chosen);
 }
@@ -147,8 +147,8 @@ fn a_setting_that_is_changed_while_a_failure_is_open_counts() {
 /// Searches for a violation of “Valid responses” alone, which a program that never responds cannot violate.
 fn search_for_invalid_response(window: &mut Window) {
     let goal = SearchGoal::parse(window.state().state().playback.run(), "valid-responses").unwrap();
-    act(window, UiAction::Search(ViolationSearchAction::Choose(goal)));
-    act(window, UiAction::Search(ViolationSearchAction::StartSearch));
+    act(window, Action::Search(ViolationSearchAction::Choose(goal)));
+    act(window, Action::Search(ViolationSearchAction::StartSearch));
     finish_search(window);
 }
 

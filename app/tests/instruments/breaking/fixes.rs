@@ -1,6 +1,6 @@
 //! A story's fix is offered side by side only if it fixes the run.
 
-use actions::{SidePanelTab, UiAction};
+use actions::{Action, SidePanelTab};
 use egui_kittest::kittest::Queryable;
 use run::{Playback, Run};
 use sim::RunPosition;
@@ -19,8 +19,8 @@ fn verdict(text: &str) -> Window {
     saved.layout.reveal_all_panels();
 
     let mut window = open(State::new(Playback::new(run), saved));
-    act(&mut window, UiAction::Seek(end));
-    act(&mut window, UiAction::ShowTab(SidePanelTab::Verdict));
+    act(&mut window, Action::Seek(end));
+    act(&mut window, Action::ShowTab(SidePanelTab::Verdict));
     window.get_by_label("Copy as Markdown");
     window
 }
@@ -29,7 +29,7 @@ fn verdict(text: &str) -> Window {
 fn a_pothole_that_was_turned_on_during_the_run_has_a_fix() {
     let mut window = verdict("lab 2pc\nfor 8s\nat 2s set unlock_at_vote=on\n");
     press(&mut window, FIX_BUTTON);
-    act(&mut window, UiAction::Seek(RunPosition::end_of(sim::Time::millis(8_000))));
+    act(&mut window, Action::Seek(RunPosition::end_of(sim::Time::millis(8_000))));
 
     let state = window.state().state();
     let comparison = state.beside.as_ref().unwrap();

@@ -1,6 +1,6 @@
 //! What a search is about, and what counts as a pass.
 
-use actions::{RunEdit, UiAction, ViolationSearchAction};
+use actions::{Action, RunEdit, ViolationSearchAction};
 use egui_kittest::kittest::Queryable;
 use run::Run;
 use sim::command::parse_command;
@@ -8,7 +8,7 @@ use sim::command::parse_command;
 use super::first_node::{broadcast_lab, paste, program};
 use super::{DESK, PHONE, act, finish_search, harness, lab, open, press, shows};
 
-const START: UiAction = UiAction::Search(ViolationSearchAction::StartSearch);
+const START: Action = Action::Search(ViolationSearchAction::StartSearch);
 
 #[test]
 fn a_search_without_requests_is_not_a_pass() {
@@ -21,7 +21,7 @@ fn a_search_without_requests_is_not_a_pass() {
     finish_search(&mut window);
     window.get_by_label("No violation found");
 
-    act(&mut window, UiAction::Edit(RunEdit::Parameter("clients=1".to_owned())));
+    act(&mut window, Action::Edit(RunEdit::Parameter("clients=1".to_owned())));
     assert!(shows(&window, "Out of date") && !shows(&window, "No violation found"));
 }
 
@@ -49,7 +49,7 @@ fn a_request_to_a_missing_node_is_refused_but_a_stored_one_opens() {
         ("snapshot", "send c1 5 n1 n9"),
     ] {
         let mut state = lab(id, 5, &[]);
-        state.apply_action(UiAction::Do(parse_command(text).unwrap()));
+        state.apply_action(Action::Do(parse_command(text).unwrap()));
         let message = &state.toasts.visible_toasts().last().unwrap().text;
         assert!(
             state.playback.run().commands.is_empty() && message.contains("no node n"),
@@ -68,7 +68,7 @@ fn the_search_stays_in_reach_behind_many_faults() {
         let mut state = lab("raft", 8, &["ack_before_fsync=on"]);
         state.playback.advance_to(sim::Time::millis(1_000));
         for fault in ["partition n1 n2", "crash n3", "pause n4", "slow n5 10x"] {
-            state.apply_action(UiAction::Do(parse_command(fault).unwrap()));
+            state.apply_action(Action::Do(parse_command(fault).unwrap()));
             let mut window = harness(size, state);
             window.run_steps(4);
 

@@ -28,13 +28,13 @@ fn step_index(window: &Window) -> usize {
     state(window).lesson.as_ref().unwrap().step_index()
 }
 
-fn apply(window: &mut Window, action: UiAction) {
+fn apply(window: &mut Window, action: Action) {
     window.state_mut().state_mut().apply_action(action);
     pass(window, 4);
 }
 
 fn crash(window: &mut Window, node: &str) {
-    apply(window, UiAction::Do(sim::command::parse_command(&format!("crash {node}")).unwrap()));
+    apply(window, Action::Do(sim::command::parse_command(&format!("crash {node}")).unwrap()));
 }
 
 fn follow(window: &mut Window, link: &str) {
@@ -71,7 +71,7 @@ fn a_mark_on_a_cell_is_drawn_only_at_the_moment_that_it_describes() {
     let mut window = window_at(LAPTOP, "log-repair", 2, true);
     let marks = state(&window).scene().unwrap().marks.clone();
 
-    apply(&mut window, UiAction::Seek(RunPosition::end_of(Time::millis(10_000))));
+    apply(&mut window, Action::Seek(RunPosition::end_of(Time::millis(10_000))));
     assert!(state(&window).is_explanation_shown());
     assert!(state(&window).scene().unwrap().marks.iter().all(|mark| mark.target.item_words.is_empty()));
 
@@ -99,7 +99,7 @@ fn an_experiment_is_set_aside_and_can_be_reopened() {
 #[test]
 fn a_question_waits_for_its_own_run() {
     let mut window = window_at(LAPTOP, "lock-expired", 2, false);
-    apply(&mut window, UiAction::Edit(actions::RunEdit::Seed(99)));
+    apply(&mut window, Action::Edit(actions::RunEdit::Seed(99)));
     assert!(says(&window, CHANGED) && !says(&window, "It overwrites Tom's shift"));
 
     press(&mut window, "Show the lesson's run");
@@ -115,11 +115,11 @@ fn a_step_whose_run_has_ended_can_start_again() {
     (state.lesson, state.playback) = (Some(lesson), playback);
     let mut window = settled(LAPTOP, state);
 
-    apply(&mut window, UiAction::Seek(RunPosition::end_of(Time::millis(30_000))));
+    apply(&mut window, Action::Seek(RunPosition::end_of(Time::millis(30_000))));
     press(&mut window, "Start again");
     assert!(!window.state().state().is_playback_at_end());
 
-    apply(&mut window, UiAction::Lesson(LessonAction::NextStep));
+    apply(&mut window, Action::Lesson(LessonAction::NextStep));
     assert!(says(&window, "This step does not work in this run"));
     assert!(window.state().state().toasts.visible_toasts().is_empty());
 }
@@ -133,7 +133,7 @@ fn a_reload_or_a_link_brings_back_an_experiment_but_not_a_result() {
         }
 
         let mut reloaded = State::restore(state(&window).to_saved_state());
-        reloaded.home = None;
+        reloaded.page = None;
         let linked = State::from_link(&state(&window).url_fragment().unwrap(), u64::MAX).unwrap();
         for opened in [reloaded, linked] {
             let opened = settled(LAPTOP, opened);
@@ -188,7 +188,7 @@ fn a_phone_opens_a_task_at_its_title_and_keeps_check_in_view() {
 #[test]
 fn a_message_does_not_cover_a_phones_feedback() {
     let mut window = window_at(SMALL_PHONE, "quorum-overlap", 8, true);
-    apply(&mut window, UiAction::Say("Save a backup".to_owned()));
+    apply(&mut window, Action::Toast("Save a backup".to_owned()));
     let bar = window.get_by_role_and_label(Role::Button, "Workbench").rect();
     assert!(window.get_by_label("Save a backup").rect().bottom() < bar.top());
 }

@@ -18,7 +18,7 @@ const FRAME_SECONDS: f64 = 0.1;
 enum Disturbance {
     PlayOn,
     /// An action of the window, such as a click on a chip or a mark.
-    Action(UiAction),
+    Action(Action),
 }
 
 /// What the learner sees of a step.
@@ -54,7 +54,7 @@ fn open(state: &State) -> &ActiveLesson {
 }
 
 fn apply(state: &mut State, action: LessonAction) {
-    state.apply_action(UiAction::Lesson(action));
+    state.apply_action(Action::Lesson(action));
 }
 
 fn play_while(state: &mut State, goes_on: impl Fn(&ActiveLesson) -> bool) {
@@ -73,7 +73,7 @@ fn state_at(lesson: &ActiveLesson, playback: &Playback) -> State {
     state.playback.set_order_check(playback.order_check().cloned());
     state.lesson = Some(lesson.clone());
     state.reveal_panels_for_lesson_step();
-    state.apply_action(UiAction::Pace(16.0));
+    state.apply_action(Action::Pace(16.0));
     state
 }
 
@@ -82,7 +82,7 @@ fn solve(state: &mut State, watches: bool) {
     let step = open(state).current_step().clone();
     let is_watched = watches && !step.solution.iter().any(StepAction::is_about_orders);
     if is_watched && open(state).phase() == StepPhase::AutoPlaying {
-        state.apply_action(UiAction::Window(Command::Play));
+        state.apply_action(Action::Menu(MenuCommand::Play));
         play_while(state, |open| open.phase() == StepPhase::AutoPlaying);
     }
 
@@ -105,24 +105,24 @@ fn disturbances(state: &State) -> Vec<Disturbance> {
     let playback = &state.playback;
     let view = playback.view();
     let mut actions =
-        vec![UiAction::Seek(RunPosition::end_of(playback.run().end)), UiAction::Window(Command::Undo)];
+        vec![Action::Seek(RunPosition::end_of(playback.run().end)), Action::Menu(MenuCommand::Undo)];
 
-    actions.extend(view.broken.iter().map(|fault| UiAction::Mend(fault.mend.clone())));
+    actions.extend(view.broken.iter().map(|fault| Action::Do(fault.mend.clone())));
     let running = view.actors.iter().find(|actor| !actor.id.is_client() && actor.status == ActorStatus::Up);
     actions.extend(
-        running.map(|node| UiAction::Do(sim::command::parse_command(&format!("crash {}", node.id)).unwrap())),
+        running.map(|node| Action::Do(sim::command::parse_command(&format!("crash {}", node.id)).unwrap())),
     );
 
     // The earliest mark takes the run furthest from the step's end.
     let phrases = open(state).session().marked_phrases(playback);
-    actions.extend(phrases.iter().filter_map(|phrase| phrase.mark.moment).min().map(UiAction::Seek));
+    actions.extend(phrases.iter().filter_map(|phrase| phrase.mark.moment).min().map(Action::Seek));
 
     actions.into_iter().map(Disturbance::Action).chain([Disturbance::PlayOn]).collect()
 }
 
 fn disturb(state: &mut State, disturbance: Disturbance) {
     if let Disturbance::Action(action) = disturbance {
-        let is_seek = matches!(action, UiAction::Seek(_));
+        let is_seek = matches!(action, Action::Seek(_));
         state.apply_action(action);
         while state.playback.seek_target().is_some() {
             state.tick(0.0);
@@ -132,7 +132,7 @@ fn disturb(state: &mut State, disturbance: Disturbance) {
         }
     }
 
-    state.apply_action(UiAction::Window(Command::PlayOrPause));
+    state.apply_action(Action::Menu(MenuCommand::PlayOrPause));
     for _ in 0..5 {
         state.tick(FRAME_SECONDS);
     }
@@ -173,7 +173,7 @@ fn check_step(start: &ActiveLesson, playback: &Playback) -> Result<(), String> {
     for disturbance in disturbances {
         // A copy is cheaper than solving the step again, but has nothing to undo.
         let mut state = match disturbance {
-            Disturbance::Action(UiAction::Window(Command::Undo)) => finished(false),
+            Disturbance::Action(Action::Menu(MenuCommand::Undo)) => finished(false),
             _ => state_at(&ending_lesson, &ending_playback),
         };
         disturb(&mut state, disturbance.clone());

@@ -2,7 +2,7 @@
 //!
 //! The learner reads the window's state to decide what to press, and never changes it directly.
 
-use eframe::egui::accesskit::{Action, ActionRequest};
+use eframe::egui::accesskit::{self, ActionRequest};
 use egui_kittest::kittest::NodeT;
 use lessons::condition::ConditionEventWindow;
 use lessons::exercise::Exercise;
@@ -33,8 +33,8 @@ type Outcome = Result<(), String>;
 impl Learner {
     pub fn begin(lesson: &Lesson) -> Self {
         let mut state = State::restore(SavedState::default());
-        state.apply_action(UiAction::Pace(16.0));
-        state.apply_action(UiAction::Lesson(LessonAction::Begin(lesson.id.clone())));
+        state.apply_action(Action::Pace(16.0));
+        state.apply_action(Action::Lesson(LessonAction::Begin(lesson.id.clone())));
         Self { window: harness(LAPTOP, state), task_events: ConditionEventWindow::default() }
     }
 
@@ -318,7 +318,11 @@ impl Learner {
 
         let mut handle = self.handle(id)?;
         while handle.value != target && !self.is_done() {
-            let action = if handle.value < target { Action::Increment } else { Action::Decrement };
+            let action = if handle.value < target {
+                accesskit::Action::Increment
+            } else {
+                accesskit::Action::Decrement
+            };
             let slider = self.window.query_by_role_and_label(Role::Slider, &handle.name);
             let (target_node, target_tree) =
                 slider.ok_or_else(|| missing(&handle.name))?.accesskit_node().locate();

@@ -21,7 +21,7 @@ fn settle(window: &mut Window) {
     pass(window, 8);
 }
 
-fn apply(window: &mut Window, action: UiAction) {
+fn apply(window: &mut Window, action: Action) {
     window.state_mut().state_mut().apply_action(action);
     settle(window);
 }
@@ -82,7 +82,7 @@ fn failing_program(size: Vec2) -> Window {
     let mut state = lab();
     state.playback = Playback::new(run);
     state.playback.jump_to(RunPosition::end_of(Time::millis(2_000)));
-    state.apply_action(UiAction::ShowTab(SidePanelTab::Verdict));
+    state.apply_action(Action::ShowTab(SidePanelTab::Verdict));
     state.run_frames_until_idle();
     let mut window = harness(size, state);
     settle(&mut window);
@@ -211,8 +211,8 @@ fn the_editor_keeps_its_place_when_the_debugger_closes() {
 #[test]
 fn stepping_stays_on_the_selected_node() {
     let mut window = failing_program(LAPTOP);
-    apply(&mut window, UiAction::Seek(RunPosition::end_of(Time::millis(1_200))));
-    apply(&mut window, UiAction::Select(Selection::Actor(ActorId::node(2))));
+    apply(&mut window, Action::Seek(RunPosition::end_of(Time::millis(1_200))));
+    apply(&mut window, Action::Select(Selection::Actor(ActorId::node(2))));
     for key in [Key::ArrowRight, Key::ArrowLeft, Key::D, Key::ArrowRight, Key::ArrowRight, Key::ArrowLeft] {
         if key == Key::D {
             press(&mut window, Modifiers::SHIFT, key);
@@ -257,20 +257,20 @@ fn the_failure_outlasts_details_and_an_edit() {
     let mut window = failing_program(LAPTOP);
     let failed_at = window.state().state().playback.harm().unwrap().at;
     let go_to_failure = format!("Go to {failed_at}");
-    apply(&mut window, UiAction::Seek(RunPosition::end_of(Time::millis(1))));
-    apply(&mut window, UiAction::Select(Selection::Actor(ActorId::node(1))));
+    apply(&mut window, Action::Seek(RunPosition::end_of(Time::millis(1))));
+    apply(&mut window, Action::Select(Selection::Actor(ActorId::node(1))));
     click(&mut window, Role::Link, "Details");
     click(&mut window, Role::Tab, "Failure");
     window.get_by_label("Copy as Markdown");
 
     let printing = format!("{REPEATS_IDS}        print(self.count)\n");
-    apply(&mut window, UiAction::Edit(RunEdit::Code(printing.clone())));
+    apply(&mut window, Action::Edit(RunEdit::Code(printing.clone())));
     assert_eq!(shown_time(&window), Time::millis(1));
     click(&mut window, Role::Link, &go_to_failure);
     let state = window.state().state();
     assert!(state.playback.has_violation() && state.program_text() == Some(&printing));
 
-    apply(&mut window, UiAction::Edit(RunEdit::Code(REPEATS_IDS.replace("+= 0", "+= 1"))));
+    apply(&mut window, Action::Edit(RunEdit::Code(REPEATS_IDS.replace("+= 0", "+= 1"))));
     window.get_by_label_contains("No failure in this run");
 }
 
@@ -285,9 +285,9 @@ fn a_found_failure_opens_with_the_edited_program_and_its_tab_stays() {
     click(&mut window, Role::Tab, "Tests");
     window.get_by_role_and_label(Role::Tab, "Tests");
     let edited = format!("{REPEATS_IDS}# edited\n");
-    apply(&mut window, UiAction::Edit(RunEdit::Code(edited.clone())));
-    apply(&mut window, UiAction::Edit(RunEdit::Seed(99)));
-    apply(&mut window, UiAction::Search(ViolationSearchAction::OpenFoundRun));
+    apply(&mut window, Action::Edit(RunEdit::Code(edited.clone())));
+    apply(&mut window, Action::Edit(RunEdit::Seed(99)));
+    apply(&mut window, Action::Search(ViolationSearchAction::OpenFoundRun));
     let state = window.state().state();
     let (found, ..) = state.search.latest_search().unwrap().smallest_failing_run().unwrap();
     assert_eq!((state.playback.run().seed, state.program_text()), (found.seed, Some(&*edited)));
@@ -322,7 +322,7 @@ fn a_phone_shows_an_answer_below_the_other_panes() {
 fn a_lesson_does_not_inherit_the_debugger() {
     let mut window = harness(LAPTOP, lab());
     click(&mut window, Role::Button, "Debug");
-    apply(&mut window, UiAction::OpenText("#lesson=two-proposers.2".to_owned()));
+    apply(&mut window, Action::OpenText("#lesson=two-proposers.2".to_owned()));
     assert!(window.state().state().lesson.is_some() && !is_debugging(&window));
 }
 
@@ -330,6 +330,6 @@ fn a_lesson_does_not_inherit_the_debugger() {
 fn an_incident_has_no_debugger() {
     let mut window = harness(LAPTOP, problem("incident-missing-list-entry"));
     press(&mut window, Modifiers::SHIFT, Key::D);
-    apply(&mut window, UiAction::OpenText("#debugger/toggle".to_owned()));
+    apply(&mut window, Action::OpenText("#debugger/toggle".to_owned()));
     assert!(!is_debugging(&window) && window.query_by_role_and_label(Role::Tab, "Disk").is_none());
 }

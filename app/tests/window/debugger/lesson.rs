@@ -1,6 +1,6 @@
 //! The lesson on the debugger, followed by its own instructions.
 
-use actions::{LessonAction, UiAction};
+use actions::{Action, LessonAction};
 use egui_kittest::kittest::Queryable;
 use state::State;
 use state::storage::saved_state::SavedState;
@@ -15,7 +15,7 @@ fn click(window: &mut Window, label: &str) {
 }
 
 fn apply(window: &mut Window, action: LessonAction) {
-    window.state_mut().state_mut().apply_action(UiAction::Lesson(action));
+    window.state_mut().state_mut().apply_action(Action::Lesson(action));
     settle(window);
 }
 
@@ -40,7 +40,7 @@ fn follow_step(window: &mut Window, labels: &[&str]) {
 #[test]
 fn the_controls_that_the_lesson_names_lead_from_the_wrong_value_to_the_bug() {
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.apply_action(UiAction::Lesson(LessonAction::Begin("follow-the-value~values".to_owned())));
+    state.apply_action(Action::Lesson(LessonAction::Begin("follow-the-value~values".to_owned())));
     let mut window = harness(LAPTOP, state);
     settle(&mut window);
     follow_step(&mut window, &["Expand counts"]);

@@ -189,7 +189,7 @@ fn values_move_with_their_lines_when_the_draft_is_edited() {
 fn a_step_of_the_story_opens_the_debugger_there() {
     let mut window = at_failure(LAPTOP);
     press(&mut window, Modifiers::SHIFT, Key::D);
-    let verdict = actions::UiAction::ShowTab(actions::SidePanelTab::Verdict);
+    let verdict = actions::Action::ShowTab(actions::SidePanelTab::Verdict);
     window.state_mut().state_mut().apply_action(verdict);
     settle(&mut window);
     assert!(!has(&window, "Step over"));

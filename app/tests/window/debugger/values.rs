@@ -2,7 +2,7 @@
 
 use super::{LAPTOP, PHONE, Window, harness, settle};
 use crate::instruments::lab;
-use actions::{RunEdit, Selection, SidePanelTab, UiAction};
+use actions::{Action, RunEdit, Selection, SidePanelTab};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Modifiers, Shape, Vec2, vec2};
 use egui_kittest::kittest::Queryable;
@@ -30,7 +30,7 @@ class Node:
         pass
 ";
 
-fn apply(window: &mut Window, action: UiAction) {
+fn apply(window: &mut Window, action: Action) {
     window.state_mut().state_mut().apply_action(action);
     settle(window);
 }
@@ -47,7 +47,7 @@ fn open_tab(window: &mut Window, label: &str) {
 
 fn window_at(size: Vec2, state: State, millis: u64) -> Window {
     let mut window = harness(size, state);
-    apply(&mut window, UiAction::Seek(RunPosition::end_of(Time::millis(millis))));
+    apply(&mut window, Action::Seek(RunPosition::end_of(Time::millis(millis))));
     window
 }
 
@@ -64,7 +64,7 @@ fn program(size: Vec2) -> Window {
 
 fn running(size: Vec2, code: &str) -> Window {
     let mut state = lab("yours", 10, &["load=off", "language=python"]);
-    state.apply_action(UiAction::Edit(RunEdit::Code(code.to_owned())));
+    state.apply_action(Action::Edit(RunEdit::Code(code.to_owned())));
     debugging(size, state, 390)
 }
 
@@ -198,7 +198,7 @@ fn messages_and_output_can_be_read_whole() {
 #[test]
 fn a_built_in_lab_shows_a_node_that_is_down_and_keeps_its_disk() {
     let mut window = debugging(LAPTOP, lab("raft", 10, &[]), 1_000);
-    apply(&mut window, UiAction::Do(sim::command::parse_command("crash n2").unwrap()));
+    apply(&mut window, Action::Do(sim::command::parse_command("crash n2").unwrap()));
     window.get_by_label("n2 (down)");
     assert!(window.query_by_label_contains("n2: term").is_none());
     open_tab(&mut window, "Disk");
@@ -210,11 +210,11 @@ fn a_built_in_lab_shows_a_node_that_is_down_and_keeps_its_disk() {
 #[test]
 fn the_inspector_shows_a_delivered_message_and_leads_to_histories() {
     let mut window = window_at(LAPTOP, lab("raft", 10, &[]), 1_000);
-    apply(&mut window, UiAction::Select(Selection::Message(MessageId(0))));
+    apply(&mut window, Action::Select(Selection::Message(MessageId(0))));
     window.get_by_label("Collapse fields");
     assert!(window.query_all_by_label_contains("fields.").next().is_some());
-    apply(&mut window, UiAction::Select(Selection::Actor(ActorId::node(1))));
-    apply(&mut window, UiAction::ShowTab(SidePanelTab::Inspector));
+    apply(&mut window, Action::Select(Selection::Actor(ActorId::node(1))));
+    apply(&mut window, Action::ShowTab(SidePanelTab::Inspector));
     window.get_by_role_and_label(Role::Button, "voted for n3").click();
     settle(&mut window);
     window.get_by_label("voted for on n1");

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use actions::command::Command;
+use actions::command::MenuCommand;
 use eframe::egui::accesskit::Role;
 
 /// A control, as a screen reader would name it.
@@ -33,14 +33,14 @@ pub enum Edit {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub enum Action {
+pub enum Input {
     Click(Control),
     /// Moves a slider by one notch, upwards if the flag is set.
     Nudge(Control, bool),
     /// Replaces the contents of a text field, and presses Enter.
     Fill(Control, &'static str),
     Type(Edit, usize),
-    Shortcut(Command),
+    Shortcut(MenuCommand),
     Escape,
     /// Drags the pointer. Equal points make it a click.
     Drag(Point, Point),
@@ -59,7 +59,7 @@ pub enum Action {
     OpenClassmatesLink(usize),
 }
 
-impl fmt::Display for Action {
+impl fmt::Display for Input {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Click(control) => write!(formatter, "Click “{}”", control.name),

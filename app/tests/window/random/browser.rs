@@ -6,7 +6,7 @@ use egui_kittest::Node;
 use egui_kittest::kittest::NodeT;
 use sim::lab::code::Language;
 
-use super::action::{Action, Control, Edit, Point, note};
+use super::action::{Control, Edit, Input, Point, note};
 use super::*;
 
 /// The budget of a search in free play. Full searches would leave time for little else.
@@ -146,32 +146,32 @@ impl Browser {
     }
 
     /// Performs an action within this window. Returns `None` if its control is not on screen.
-    pub fn perform(&mut self, action: &Action) -> Option<()> {
+    pub fn perform(&mut self, action: &Input) -> Option<()> {
         match action {
-            Action::Click(control) => self.find(control)?.click_accesskit(),
-            Action::Nudge(control, true) => self.find(control)?.increment_accesskit(),
-            Action::Nudge(control, false) => self.find(control)?.decrement_accesskit(),
-            Action::Fill(control, text) => {
+            Input::Click(control) => self.find(control)?.click_accesskit(),
+            Input::Nudge(control, true) => self.find(control)?.increment_accesskit(),
+            Input::Nudge(control, false) => self.find(control)?.decrement_accesskit(),
+            Input::Fill(control, text) => {
                 self.find(control)?.focus();
                 self.replace_focused_text(text);
                 self.press(Modifiers::NONE, Key::Enter);
             }
-            Action::Type(edit, number) => self.type_program(*edit, *number)?,
-            Action::Shortcut(command) => {
+            Input::Type(edit, number) => self.type_program(*edit, *number)?,
+            Input::Shortcut(command) => {
                 let shortcut = drawing::shortcuts::shortcuts(*command).next()?;
                 self.drop_focus();
                 self.press(shortcut.modifiers, shortcut.logical_key);
             }
-            Action::Escape => self.press(Modifiers::NONE, Key::Escape),
-            Action::Drag(from, to) => self.drag(self.position(*from), self.position(*to)),
-            Action::Wait(tenths) => self.wait(*tenths),
-            Action::FastForward(tenths) => self.fast_forward(*tenths),
-            Action::Back | Action::Forward => {
-                let step = if *action == Action::Back { -1 } else { 1 };
+            Input::Escape => self.press(Modifiers::NONE, Key::Escape),
+            Input::Drag(from, to) => self.drag(self.position(*from), self.position(*to)),
+            Input::Wait(tenths) => self.wait(*tenths),
+            Input::FastForward(tenths) => self.fast_forward(*tenths),
+            Input::Back | Input::Forward => {
+                let step = if *action == Input::Back { -1 } else { 1 };
                 let entry = self.state().browser_entry_index().checked_add_signed(step)?;
                 self.state_mut().go_to_browser_entry(entry);
             }
-            Action::Reload | Action::SendLink | Action::OpenSentLink(_) | Action::OpenClassmatesLink(_) => {
+            Input::Reload | Input::SendLink | Input::OpenSentLink(_) | Input::OpenClassmatesLink(_) => {
                 unreachable!("these take more than one window")
             }
         }
@@ -253,9 +253,9 @@ impl Browser {
         self.drop_focus();
         self.press(Modifiers::NONE, Key::L);
 
-        self.state_mut().apply_action(UiAction::Pace(16.0));
+        self.state_mut().apply_action(Action::Pace(16.0));
         self.wait(tenths);
-        self.state_mut().apply_action(UiAction::Pace(pace));
+        self.state_mut().apply_action(Action::Pace(pace));
         self.press(Modifiers::NONE, Key::K);
     }
 
@@ -272,14 +272,14 @@ impl Browser {
             self.state_mut().tick(0.0);
         }
         if self.state().search.is_running() {
-            self.state_mut().apply_action(UiAction::Search(ViolationSearchAction::StopSearch));
+            self.state_mut().apply_action(Action::Search(ViolationSearchAction::StopSearch));
         }
 
         for _ in 0..MAX_BUSY_FRAMES {
             let state = self.state();
             if state.search.is_running() {
                 std::thread::sleep(POLL_INTERVAL);
-            } else if state.working.is_none() && state.playback.seek_target().is_none() {
+            } else if state.seek_progress.is_none() && state.playback.seek_target().is_none() {
                 break;
             }
             self.state_mut().tick(0.0);

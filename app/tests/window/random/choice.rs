@@ -3,7 +3,7 @@
 use sim::environment::random::{KeyedRng, RandomPurpose};
 use state::pages::gallery;
 
-use super::action::{Action, Control, Edit, Point};
+use super::action::{Control, Edit, Input, Point};
 use super::browser::Browser;
 use super::*;
 
@@ -66,23 +66,23 @@ impl Chooser {
 
     /// Consecutive seeds go through the kinds of place, at each size.
     pub fn start(&mut self, seed: u64) -> Start {
-        let lesson = |id: &str, step: &str| UiAction::Lesson(LessonAction::Begin(format!("{id}~{step}")));
+        let lesson = |id: &str, step: &str| Action::Lesson(LessonAction::Begin(format!("{id}~{step}")));
         let opening = match seed % 8 {
             0..=2 => {
                 let chosen = self.pick(lessons::all()).unwrap();
                 lesson(&chosen.id, &self.pick(&chosen.steps).unwrap().id)
             }
-            3 => UiAction::OpenLab(self.pick(catalog::LABS).unwrap().about().id),
-            4 => UiAction::OpenLab("yours"),
+            3 => Action::OpenLab(self.pick(catalog::LABS).unwrap().about().id),
+            4 => Action::OpenLab("yours"),
             5 => {
                 let (id, _) = self.pick(lessons::assignment::format::practice::built_in_problems()).unwrap();
-                UiAction::OpenText(format!("#problem={id}"))
+                Action::OpenText(format!("#problem={id}"))
             }
-            6 => UiAction::OpenText(format!(
+            6 => Action::OpenText(format!(
                 "#stage={}",
                 self.pick(lessons::library::project::STAGES).unwrap().id
             )),
-            _ => UiAction::PlayFailure(self.pick(gallery::all_gallery_failures()).unwrap().title),
+            _ => Action::PlayFailure(self.pick(gallery::all_gallery_failures()).unwrap().title),
         };
         let size = match seed % 9 {
             2 | 5 => PHONE,
@@ -92,7 +92,7 @@ impl Chooser {
         Start { size, opening }
     }
 
-    pub fn next(&mut self, browser: &Browser) -> Action {
+    pub fn next(&mut self, browser: &Browser) -> Input {
         let controls = Vec::from_iter(browser.controls().into_iter().map(|(control, _)| control));
         let has_editor = browser.editor().is_some();
         loop {
@@ -101,27 +101,29 @@ impl Chooser {
                 28..60 => self.use_any_control(&controls),
                 60..68 if has_editor => {
                     let edits = [Edit::AddComment, Edit::AddComment, Edit::AddSyntaxError, Edit::Raise];
-                    self.pick(edits).map(|edit| Action::Type(edit, self.next_note()))
+                    self.pick(edits).map(|edit| Input::Type(edit, self.next_note()))
                 }
-                68..70 if has_editor => Some(Action::OpenClassmatesLink(self.next_note())),
+                68..70 if has_editor => Some(Input::OpenClassmatesLink(self.next_note())),
                 70..75 => {
-                    let with_keys = Command::ALL
+                    let with_keys = MenuCommand::ALL
                         .iter()
                         .filter(|command| drawing::shortcuts::shortcuts(**command).next().is_some());
-                    self.pick(with_keys.copied()).map(Action::Shortcut)
+                    self.pick(with_keys.copied()).map(Input::Shortcut)
                 }
-                75..79 => self.pick([Command::Undo, Command::Undo, Command::Redo]).map(Action::Shortcut),
+                75..79 => {
+                    self.pick([MenuCommand::Undo, MenuCommand::Undo, MenuCommand::Redo]).map(Input::Shortcut)
+                }
                 79..82 => {
                     let from = self.point();
-                    Some(Action::Drag(from, if self.below(2) == 0 { from } else { self.point() }))
+                    Some(Input::Drag(from, if self.below(2) == 0 { from } else { self.point() }))
                 }
-                82..84 => Some(Action::Escape),
-                84..87 => Some(Action::Wait(1 + self.below(30))),
-                87..90 => self.pick([3, 10, 100]).map(Action::FastForward),
-                90..93 => self.pick([Action::Back, Action::Back, Action::Forward]),
-                93..95 => Some(Action::Reload),
-                95..98 => Some(Action::SendLink),
-                98.. => Some(Action::OpenSentLink(self.below(2))),
+                82..84 => Some(Input::Escape),
+                84..87 => Some(Input::Wait(1 + self.below(30))),
+                87..90 => self.pick([3, 10, 100]).map(Input::FastForward),
+                90..93 => self.pick([Input::Back, Input::Back, Input::Forward]),
+                93..95 => Some(Input::Reload),
+                95..98 => Some(Input::SendLink),
+                98.. => Some(Input::OpenSentLink(self.below(2))),
                 _ => None,
             };
             if let Some(action) = action {
@@ -140,10 +142,10 @@ impl Chooser {
     }
 
     /// Does what the window suggests: watches, answers, continues or tests.
-    fn make_headway(&mut self, state: &State, controls: &[Control]) -> Option<Action> {
+    fn make_headway(&mut self, state: &State, controls: &[Control]) -> Option<Input> {
         let lesson = state.lesson.as_ref();
         if state.pace.is_playing() && lesson.is_some_and(ActiveLesson::is_waiting_on_simulation) {
-            return Some(Action::Wait(600));
+            return Some(Input::Wait(600));
         }
 
         let main = lesson.and_then(|lesson| lesson.main(&state.saved));
@@ -157,10 +159,10 @@ impl Chooser {
         // Searches are slow, and repeating one at once shows little.
         let is_repeated = control.name == "Break it for me" && self.used.contains(&control.name);
         self.used.push(control.name.clone());
-        (!is_repeated).then(|| Action::Click(control.clone()))
+        (!is_repeated).then(|| Input::Click(control.clone()))
     }
 
-    fn use_any_control(&mut self, controls: &[Control]) -> Option<Action> {
+    fn use_any_control(&mut self, controls: &[Control]) -> Option<Input> {
         let mut control = self.pick(controls)?;
         if self.used.contains(&control.name) {
             control = self.pick(controls)?;
@@ -169,9 +171,9 @@ impl Chooser {
 
         Some(match control.role {
             Role::MultilineTextInput => return None,
-            Role::TextInput | Role::SearchInput => Action::Fill(control.clone(), self.pick(TEXTS)?),
-            Role::Slider | Role::SpinButton => Action::Nudge(control.clone(), self.below(2) == 0),
-            _ => Action::Click(control.clone()),
+            Role::TextInput | Role::SearchInput => Input::Fill(control.clone(), self.pick(TEXTS)?),
+            Role::Slider | Role::SpinButton => Input::Nudge(control.clone(), self.below(2) == 0),
+            _ => Input::Click(control.clone()),
         })
     }
 }

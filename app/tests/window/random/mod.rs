@@ -16,7 +16,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use actions::ViolationSearchAction;
 
 use super::*;
-use action::{Action, Control, Edit};
+use action::{Control, Edit, Input};
 use browser::Browser;
 use choice::Chooser;
 use rules::{Breach, Rule, Rules, Verdict};
@@ -27,7 +27,7 @@ const ACTIONS_PER_WALK: usize = 40;
 #[derive(Clone, Debug)]
 struct Start {
     size: Vec2,
-    opening: UiAction,
+    opening: Action,
 }
 
 /// One learner's visit.
@@ -56,11 +56,11 @@ impl Walk {
         }
     }
 
-    fn take(&mut self, action: &Action) -> Verdict {
+    fn take(&mut self, action: &Input) -> Verdict {
         let verdict = catch_unwind(AssertUnwindSafe(|| {
             let run_index = self.browser.state().run_navigation_index();
             self.perform(action)?;
-            self.has_changed_run = *action != Action::Reload
+            self.has_changed_run = *action != Input::Reload
                 && (self.has_changed_run || run_index != self.browser.state().run_navigation_index());
 
             let before = std::mem::replace(&mut self.sight, Sight::of(&self.browser));
@@ -74,21 +74,21 @@ impl Walk {
         })
     }
 
-    fn perform(&mut self, action: &Action) -> Verdict {
+    fn perform(&mut self, action: &Input) -> Verdict {
         match action {
-            Action::Reload => self.reload(),
-            Action::SendLink => self.send_link(),
-            Action::OpenSentLink(age) => {
+            Input::Reload => self.reload(),
+            Input::SendLink => self.send_link(),
+            Input::OpenSentLink(age) => {
                 self.sent.iter().nth_back(*age).cloned().map_or(Ok(()), |link| self.open_link(&link))
             }
-            Action::OpenClassmatesLink(number) => {
+            Input::OpenClassmatesLink(number) => {
                 let mut classmate = self.browser.visitor();
-                classmate.perform(&Action::Escape);
-                if classmate.perform(&Action::Type(Edit::AddComment, *number)).is_none() {
+                classmate.perform(&Input::Escape);
+                if classmate.perform(&Input::Type(Edit::AddComment, *number)).is_none() {
                     return Ok(());
                 }
 
-                classmate.perform(&Action::Click(Control::button("Run it")));
+                classmate.perform(&Input::Click(Control::button("Run it")));
                 self.open_link(&classmate.link_with_program())
             }
             other => {
@@ -147,7 +147,7 @@ impl Walk {
 }
 
 /// Takes `actions`, up to the first that breaks a rule. Returns the number taken, and the breach.
-fn replay(start: &Start, actions: &[Action]) -> Option<(usize, Breach)> {
+fn replay(start: &Start, actions: &[Input]) -> Option<(usize, Breach)> {
     let mut walk = Walk::begin(start);
     actions.iter().enumerate().find_map(|(index, action)| Some((index + 1, walk.take(action).err()?)))
 }
@@ -171,7 +171,7 @@ fn shrink<T: Clone>(mut actions: Vec<T>, mut fails_after: impl FnMut(&[T]) -> Op
 }
 
 /// Takes the walk with this seed. Returns its start, the actions that it took, and the breach that ended it, if any.
-fn walk(seed: u64) -> (Start, Vec<Action>, Option<Breach>) {
+fn walk(seed: u64) -> (Start, Vec<Input>, Option<Breach>) {
     let mut chooser = Chooser::new(seed);
     let start = chooser.start(seed);
     let mut walk = Walk::begin(&start);
@@ -211,7 +211,7 @@ fn the_window_tells_the_truth_whatever_the_learner_does() {
         }
         broken_rules.push(rule);
 
-        let list = Vec::from_iter(actions.iter().map(Action::to_string)).join(", ");
+        let list = Vec::from_iter(actions.iter().map(Input::to_string)).join(", ");
         println!(
             "Walk {seed} breaks {rule:?}: {detail}\n  {:?} at {:?}\n  {list}",
             start.opening, start.size

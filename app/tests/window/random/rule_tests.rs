@@ -6,20 +6,20 @@ use sim::lab::code::{Language, ProgramSource};
 use super::sight::Search;
 use super::*;
 
-fn click(name: &str) -> Action {
-    Action::Click(Control::button(name))
+fn click(name: &str) -> Input {
+    Input::Click(Control::button(name))
 }
 
 fn crash_at(moment: RunPosition) -> TimedCommand {
     TimedCommand::new(moment, sim::command::parse_command("crash n2").unwrap())
 }
 
-fn begin(opening: UiAction) -> Walk {
+fn begin(opening: Action) -> Walk {
     Walk::begin(&Start { size: LAPTOP, opening })
 }
 
 /// The rule that is broken if `action` changes `before` as `falsify` does. Without that change, none may be.
-fn broken_rule(before: &Sight, action: &Action, falsify: impl FnOnce(&mut Sight)) -> Option<Rule> {
+fn broken_rule(before: &Sight, action: &Input, falsify: impl FnOnce(&mut Sight)) -> Option<Rule> {
     let mut rules = Rules::default();
     rules.check(&Sight { step: None, ..before.clone() }, action, before).unwrap();
 
@@ -30,11 +30,11 @@ fn broken_rule(before: &Sight, action: &Action, falsify: impl FnOnce(&mut Sight)
 
 #[test]
 fn an_untrue_lesson_is_noticed() {
-    let mut walk = begin(UiAction::Lesson(LessonAction::Begin("lock-expired".to_owned())));
+    let mut walk = begin(Action::Lesson(LessonAction::Begin("lock-expired".to_owned())));
     walk.take(&click("Skip")).unwrap();
     assert!(walk.sight.step.as_ref().unwrap().explanation.is_some());
 
-    let broken = |falsify: fn(&mut Sight)| broken_rule(&walk.sight, &Action::Escape, falsify);
+    let broken = |falsify: fn(&mut Sight)| broken_rule(&walk.sight, &Input::Escape, falsify);
     let other_start = |sight: &mut Sight| sight.step.as_mut().unwrap().start.seed += 1;
     assert_eq!(broken(other_start), Some(Rule::StepStartsFromTheCheckedRun));
     assert_eq!(broken(|sight| sight.view.run.seed += 1), Some(Rule::ExplanationIsTrue));
@@ -51,20 +51,20 @@ fn an_untrue_lesson_is_noticed() {
 
 #[test]
 fn an_untrue_test_or_lost_work_is_noticed() {
-    let mut walk = begin(UiAction::OpenLab("yours"));
-    walk.take(&Action::Type(Edit::AddComment, 1)).unwrap();
+    let mut walk = begin(Action::OpenLab("yours"));
+    walk.take(&Input::Type(Edit::AddComment, 1)).unwrap();
     let mut sight = walk.sight.clone();
     sight.search =
         Some(Search { base: sight.view.run.clone(), is_shown_as_pass: false, covers_every_guarantee: true });
     sight.scheduled = vec![crash_at(RunPosition::at(Time::millis(9_000)))];
     sight.view.run.commands = sight.scheduled.clone();
 
-    let broken = |action: Action, falsify: fn(&mut Sight)| broken_rule(&sight, &action, falsify);
+    let broken = |action: Input, falsify: fn(&mut Sight)| broken_rule(&sight, &action, falsify);
     let other_task = |sight: &mut Sight| sight.search.as_mut().unwrap().base.seed += 1;
     assert_eq!(broken(click("Test"), other_task), Some(Rule::TestKeepsItsTask));
 
     let stale_pass = |sight: &mut Sight| sight.search.as_mut().unwrap().is_shown_as_pass = true;
-    assert_eq!(broken(Action::Escape, stale_pass), Some(Rule::PassIsEarned));
+    assert_eq!(broken(Input::Escape, stale_pass), Some(Rule::PassIsEarned));
 
     let raising_pass = |sight: &mut Sight| {
         let mut base = sight.view.run.clone();
@@ -72,7 +72,7 @@ fn an_untrue_test_or_lost_work_is_noticed() {
         sight.search = Some(Search { base, is_shown_as_pass: true, covers_every_guarantee: true });
         sight.editor_notes = None;
     };
-    assert_eq!(broken(Action::Escape, raising_pass), Some(Rule::PassIsEarned));
+    assert_eq!(broken(Input::Escape, raising_pass), Some(Rule::PassIsEarned));
 
     let failing_fix = |sight: &mut Sight| sight.does_comparison_fail = Some(true);
     assert_eq!(broken(click("Run the fix side by side"), failing_fix), Some(Rule::FixFixes));
@@ -82,10 +82,10 @@ fn an_untrue_test_or_lost_work_is_noticed() {
         sight.view.run.commands = vec![TimedCommand::new(sight.view.moment, heal)];
     };
     assert_eq!(broken(click("Heal"), replaced_script), Some(Rule::ScheduledCommandsStay));
-    assert_eq!(broken(Action::Escape, |sight| sight.saved_notes.clear()), Some(Rule::TypedCodeStays));
+    assert_eq!(broken(Input::Escape, |sight| sight.saved_notes.clear()), Some(Rule::TypedCodeStays));
 
     let adopted = |sight: &mut Sight| sight.draft_notes.push(2);
-    assert_eq!(broken(Action::OpenClassmatesLink(2), adopted), Some(Rule::OthersProgramIsNotAdopted));
+    assert_eq!(broken(Input::OpenClassmatesLink(2), adopted), Some(Rule::OthersProgramIsNotAdopted));
 
     let breach = rules::check_linked_program(&sight.view.run, &sight).unwrap_err();
     assert_eq!(breach.rule, Rule::LinkShowsItsProgram);
@@ -93,12 +93,12 @@ fn an_untrue_test_or_lost_work_is_noticed() {
 
 #[test]
 fn a_changed_view_or_a_panic_is_noticed() {
-    let mut walk = begin(UiAction::OpenLab("raft"));
+    let mut walk = begin(Action::OpenLab("raft"));
     let view = walk.sight.view.clone();
     let other = View { selection: Selection::Actor(ActorId::node(1)), ..view.clone() };
     assert!(rules::check_same_view(&view, &view, Rule::LinkShowsTheView).is_ok());
     assert!(rules::check_same_view(&view, &other, Rule::LinkShowsTheView).is_err());
 
     walk.sent.push("nonsense".to_owned());
-    assert_eq!(walk.take(&Action::OpenSentLink(0)).unwrap_err().rule, Rule::NothingPanics);
+    assert_eq!(walk.take(&Input::OpenSentLink(0)).unwrap_err().rule, Rule::NothingPanics);
 }

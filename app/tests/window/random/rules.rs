@@ -6,7 +6,7 @@ use std::fmt::Debug;
 use lessons::library::editions;
 use sim::lab::code::{Language, ProgramSource};
 
-use super::action::{Action, notes_in};
+use super::action::{Input, notes_in};
 use super::browser::raising_program;
 use super::sight::{Explanation, Sight, Step, View};
 use super::*;
@@ -61,7 +61,7 @@ pub struct Rules {
 }
 
 impl Rules {
-    pub fn check(&mut self, before: &Sight, action: &Action, after: &Sight) -> Verdict {
+    pub fn check(&mut self, before: &Sight, action: &Input, after: &Sight) -> Verdict {
         self.check_step(before, after)?;
         self.check_task(action, after)?;
         self.check_ownership(action, after)?;
@@ -140,11 +140,11 @@ impl Rules {
         })
     }
 
-    fn check_task(&mut self, action: &Action, after: &Sight) -> Verdict {
-        let is_test = matches!(action, Action::Click(control) if control.name == "Test");
+    fn check_task(&mut self, action: &Input, after: &Sight) -> Verdict {
+        let is_test = matches!(action, Input::Click(control) if control.name == "Test");
         let is_on_program = match action {
-            Action::Click(control) => ["Run it", "Edit your program"].contains(&control.name.as_str()),
-            other => matches!(other, Action::Type(..) | Action::Reload | Action::SendLink),
+            Input::Click(control) => ["Run it", "Edit your program"].contains(&control.name.as_str()),
+            other => matches!(other, Input::Type(..) | Input::Reload | Input::SendLink),
         };
         if !is_test {
             self.task.take_if(|_| !is_on_program);
@@ -160,11 +160,11 @@ impl Rules {
         })
     }
 
-    fn check_ownership(&mut self, action: &Action, after: &Sight) -> Verdict {
+    fn check_ownership(&mut self, action: &Input, after: &Sight) -> Verdict {
         match action {
-            Action::OpenClassmatesLink(number) => self.foreign_notes.push(*number),
-            Action::Type(..) => self.foreign_notes.clear(),
-            Action::Click(control) if control.name.contains("mine") => self.foreign_notes.clear(),
+            Input::OpenClassmatesLink(number) => self.foreign_notes.push(*number),
+            Input::Type(..) => self.foreign_notes.clear(),
+            Input::Click(control) if control.name.contains("mine") => self.foreign_notes.clear(),
             _ => {}
         }
 
@@ -175,10 +175,10 @@ impl Rules {
     }
 }
 
-fn check_typed_code(before: &Sight, action: &Action, after: &Sight) -> Verdict {
+fn check_typed_code(before: &Sight, action: &Input, after: &Sight) -> Verdict {
     let expected = match action {
         // A supplied file cannot be edited.
-        Action::Type(_, number) => after.editor_notes.iter().flatten().find(|note| *note == number),
+        Input::Type(_, number) => after.editor_notes.iter().flatten().find(|note| *note == number),
         _ => before.draft_notes.iter().max(),
     };
     require(expected.is_none_or(|note| after.saved_notes.contains(note)), Rule::TypedCodeStays, || {
@@ -198,18 +198,18 @@ fn check_pass(after: &Sight) -> Verdict {
     require(untested.is_none(), Rule::PassIsEarned, || format!("note {untested:?} was not tested"))
 }
 
-fn check_fix(action: &Action, after: &Sight) -> Verdict {
-    let is_fix = matches!(action, Action::Click(control) if control.name.contains("Run the fix"));
+fn check_fix(action: &Input, after: &Sight) -> Verdict {
+    let is_fix = matches!(action, Input::Click(control) if control.name.contains("Run the fix"));
     require(!is_fix || after.does_comparison_fail != Some(true), Rule::FixFixes, || {
         format!("both sides fail in {}", describe(&after.view.run))
     })
 }
 
-fn check_scheduled_commands(before: &Sight, action: &Action, after: &Sight) -> Verdict {
+fn check_scheduled_commands(before: &Sight, action: &Input, after: &Sight) -> Verdict {
     let (old, new) = (&before.view.run.commands, &after.view.run.commands);
 
     // Only the list of commands, in which they are named, may change the assignment's.
-    let is_edit = matches!(action, Action::Fill(..)) || before.scheduled != after.scheduled;
+    let is_edit = matches!(action, Input::Fill(..)) || before.scheduled != after.scheduled;
     let has_acted = new.iter().any(|timed| !old.contains(timed) && timed.at.at == before.view.moment.at);
     let is_kept = |timed: &sim::TimedCommand| new.iter().any(|other| other.command == timed.command);
     let lost = after.scheduled.iter().find(|timed| old.contains(timed) && !is_kept(timed));

@@ -106,7 +106,7 @@ impl View {
         let state = browser.state();
         let is_scene = browser.window.state().scene_rect().is_some();
         Self {
-            is_covered: state.home.is_some() || state.is_welcome_screen(),
+            is_covered: state.page.is_some() || state.is_welcome_screen(),
             is_problem_page: state.is_problem_page_shown(),
             step: state.lesson.as_ref().map(ActiveLesson::step_permalink_id),
             run: state.playback.run().clone(),

@@ -3,7 +3,7 @@
 //! `page.js` asks for persistent storage. This module decides when it asks, and what a refusal leads to.
 
 use super::persistence::Place;
-use actions::{UiAction, WindowLayoutMode};
+use actions::{Action, WindowLayoutMode};
 use state::State;
 use state::storage::progress_file::FILE_NAME;
 
@@ -17,7 +17,7 @@ const MIN_STEPS: usize = 10;
 pub(crate) fn wants_persistent_storage(state: &State) -> bool {
     let progress = &state.saved.progress;
     state.stage == WindowLayoutMode::AllPanels
-        && state.page.is_none()
+        && state.overlay.is_none()
         && (progress.values().any(|it| it.finished)
             || progress.values().map(|it| it.done.len()).sum::<usize>() >= MIN_STEPS
             || state.saved_program_draft().is_some())
@@ -33,13 +33,13 @@ pub(crate) fn offer_backup_once(state: &mut State, storage: &mut dyn Place) {
     state.toasts.show_with_buttons(
         "This browser may delete your saved work if it runs short of space or you stay away for a week. \
          To be safe, save your progress to a file after each visit.",
-        vec![("Save a backup", UiAction::Save(FILE_NAME.to_owned(), state.saved.to_progress_file()))],
+        vec![("Save a backup", Action::Save(FILE_NAME.to_owned(), state.saved.to_progress_file()))],
     );
 }
 
 /// If `action` saves a progress file, brings its contents up to date. The learner may have kept working while the offer was shown.
-pub(crate) fn refresh_backup(state: &State, action: &mut UiAction) {
-    if let UiAction::Save(name, bytes) = action
+pub(crate) fn refresh_backup(state: &State, action: &mut Action) {
+    if let Action::Save(name, bytes) = action
         && name.as_str() == FILE_NAME
     {
         *bytes = state.saved.to_progress_file();
@@ -67,14 +67,14 @@ mod tests {
         let mut winner = newcomer();
         winner.saved.progress.entry("a".to_owned()).or_default().finished = true;
         let mut programmer = newcomer();
-        programmer.apply_action(UiAction::OpenLab("yours"));
+        programmer.apply_action(Action::OpenLab("yours"));
         assert!(!wants_persistent_storage(&programmer));
         programmer.save_program_draft("# mine");
         for mut state in [reader, winner, programmer] {
             assert!(wants_persistent_storage(&state));
-            state.page = Some(AppPage::AssignmentInstructions);
+            state.overlay = Some(AppPage::AssignmentInstructions);
             assert!(!wants_persistent_storage(&state));
-            (state.page, state.stage) = (None, WindowLayoutMode::Embedded);
+            (state.overlay, state.stage) = (None, WindowLayoutMode::Embedded);
             assert!(!wants_persistent_storage(&state));
         }
     }
@@ -87,9 +87,9 @@ mod tests {
         assert!(next_visit.toasts.visible_toasts().is_empty());
 
         state.saved.progress.entry("a".to_owned()).or_default().finished = true;
-        let mut action = state.toasts.visible_toasts()[0].ways[0].1.clone();
+        let mut action = state.toasts.visible_toasts()[0].buttons[0].1.clone();
         refresh_backup(&state, &mut action);
-        let UiAction::Save(name, bytes) = action else { panic!("the button saves no file") };
+        let Action::Save(name, bytes) = action else { panic!("the button saves no file") };
         next_visit.open_file(&name, &bytes);
         assert!(next_visit.saved.has_finished_lesson("a"));
     }

@@ -151,7 +151,7 @@ fn svg_diagram_style(palette: &Palette) -> DiagramStyle {
         follower: rgb(palette.follower),
         down: rgb(palette.down),
         broken: rgb(palette.broken),
-        broken_ground: rgb(palette.broken_ground),
+        broken_ground: rgb(palette.broken_background),
     }
 }
 
@@ -162,7 +162,7 @@ fn render_timeline_png(
     selection: &ExportSelection,
     theme: Theme,
 ) -> Result<Vec<u8>, String> {
-    let story = &source.trace.story;
+    let story = &source.trace.timeline;
     let chosen;
     let story = if selection.actors.is_empty() {
         story

@@ -168,7 +168,7 @@ impl WatchedProgram {
                     self.assignment = OpenedAssignment::open(state, content);
                     // The new assignment may name another main file.
                     self.applied.program = Reading::of(&self.path, self.assignment.as_ref()).program;
-                    state.page = None;
+                    state.overlay = None;
                     if has_new_assignment {
                         message = format!("Reloaded your program, because {ASSIGNMENT_FILE} changed");
                     }
@@ -180,7 +180,7 @@ impl WatchedProgram {
         }
 
         if self.run(state) {
-            state.home = None;
+            state.page = None;
             state.toasts.show_message(message);
         }
     }

@@ -14,7 +14,7 @@ mod typeahead;
 use actions::icon::Icon;
 use actions::text_format::format_count_with_noun;
 use actions::verdict::Verdict;
-use actions::{InternalAction, RunEdit, SidePanelTab, UiAction, ViolationSearchAction, WorkAction};
+use actions::{Action, InternalAction, RunEdit, SidePanelTab, ViolationSearchAction, WorkAction};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::code::EditorRequest;
 use drawing::widgets::{self, CodeEditor};
@@ -137,7 +137,7 @@ impl ProgramPanel {
     }
 
     /// Shows the program panel in the phone layout.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         self.show_editor(ui, state, true, actions);
     }
 
@@ -148,7 +148,7 @@ impl ProgramPanel {
         ui: &mut Ui,
         state: &State,
         is_phone_layout: bool,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let Some(running) = state.program_text() else {
             ui.label(theme::muted_text(
@@ -261,56 +261,55 @@ impl ProgramPanel {
         state: &State,
         buffer: &mut EditorBuffer,
         request: EditorButtonAction,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         context.request_repaint();
         match request {
             EditorButtonAction::RunProgram if buffer.can_run() => {
-                actions.push(UiAction::Edit(RunEdit::Code(buffer.text.clone())))
+                actions.push(Action::Edit(RunEdit::Code(buffer.text.clone())))
             }
             EditorButtonAction::TestProgram if buffer.syntax_error.is_none() => {
                 actions
-                    .extend(buffer.is_modified().then(|| UiAction::Edit(RunEdit::Code(buffer.text.clone()))));
-                actions.push(UiAction::ShowTab(SidePanelTab::ViolationSearch));
+                    .extend(buffer.is_modified().then(|| Action::Edit(RunEdit::Code(buffer.text.clone()))));
+                actions.push(Action::ShowTab(SidePanelTab::ViolationSearch));
 
                 // A test covers every guarantee, whichever one the learner last searched for.
                 let search = [
                     ViolationSearchAction::Choose(SearchGoal::AnyViolation),
                     ViolationSearchAction::StartSearch,
                 ];
-                actions.extend(search.map(UiAction::Search));
+                actions.extend(search.map(Action::Search));
             }
             EditorButtonAction::DiscardChanges => {
                 state.queued_actions.push(InternalAction::Work(WorkAction::DiscardEdits));
             }
             EditorButtonAction::SaveToFile => {
                 let language = Language::detect(&buffer.text).unwrap_or_else(|| state.program_language());
-                actions.push(UiAction::Save(
+                actions.push(Action::Save(
                     format!("program.{}", language.extension()),
                     buffer.text.clone().into_bytes(),
                 ));
             }
             EditorButtonAction::TestProgram => {
-                actions.push(UiAction::Say(
+                actions.push(Action::Toast(
                     "Nothing was tested. Fix the error below the program first".to_owned(),
                 ));
             }
             EditorButtonAction::RunProgram => {}
             EditorButtonAction::SaveAsZip => {
-                actions
-                    .push(UiAction::Save("program.zip".to_owned(), zip::pack(&files::spans(&buffer.text))));
+                actions.push(Action::Save("program.zip".to_owned(), zip::pack(&files::spans(&buffer.text))));
             }
             EditorButtonAction::Find => widgets::code::find::open(context, self.open_file.editor_id(), None),
             EditorButtonAction::NewFile => self.tabs.ask_for_new_file(),
             EditorButtonAction::RestoreFile => {
                 match self.tabs.restore_deleted_file(context, &buffer.text, &mut self.open_file) {
                     Ok(text) => self.set_text(context, state, buffer, text),
-                    Err(error) => actions.push(UiAction::Say(format!("Nothing was restored: {error}"))),
+                    Err(error) => actions.push(Action::Toast(format!("Nothing was restored: {error}"))),
                 }
             }
             EditorButtonAction::GoToDefinition => {
                 let outcome = run::on_demand::call(|| self.open_file.go_to_definition(context, &buffer.text));
-                actions.extend(outcome.err().map(UiAction::Say));
+                actions.extend(outcome.err().map(Action::Toast));
             }
             EditorButtonAction::GoBack => self.open_file.go_back(context),
         }
@@ -371,7 +370,7 @@ impl ProgramPanel {
         state: &State,
         buffer: &mut EditorBuffer,
         show_hint: bool,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) -> Option<EditorButtonAction> {
         let can_step = state.is_debugging() && state.can_trace_lines();
         let mut program = SplitProgram::new(&buffer.text);
@@ -477,7 +476,7 @@ impl ProgramPanel {
         if response.changed() {
             match replace_file(&buffer.text, &file, file_text) {
                 Ok(text) => self.set_text(ui.ctx(), state, buffer, text),
-                Err(message) => actions.push(UiAction::Say(message)),
+                Err(message) => actions.push(Action::Toast(message)),
             }
         }
 

@@ -1,7 +1,7 @@
 //! The search field, which finds failures, labs, lessons, terms, nodes, faults, commands and settings, and opens pasted links. It
 //! appears as a modal command palette and inline on the home page.
 
-use actions::UiAction;
+use actions::Action;
 use actions::within::Within;
 use drawing::shortcuts::{debug_shortcut_label, shortcut_label};
 use drawing::theme::{self, spacing};
@@ -123,7 +123,7 @@ impl CommandSearch {
     }
 
     /// Shows the results. Returns true if the user activated one, which ends the search.
-    pub fn pick_from_results(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> bool {
+    pub fn pick_from_results(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) -> bool {
         if self.search_index.is_none() {
             // The query was set in this frame, so the results arrive in the next one.
             ui.ctx().request_repaint();
@@ -164,7 +164,7 @@ impl CommandSearch {
         }
         match chosen.map(|entry| (entry.chosen, entry.label)) {
             Some((SearchEntryAction::Does(does), _)) => actions.extend(does),
-            Some((SearchEntryAction::Opens(text), _)) => actions.push(UiAction::OpenText(text)),
+            Some((SearchEntryAction::Opens(text), _)) => actions.push(Action::OpenText(text)),
             Some((SearchEntryAction::NoAction, word)) => {
                 self.start_search(&word);
                 ui.ctx().request_repaint();
@@ -195,10 +195,10 @@ fn show_result_row(ui: &mut Ui, entry: &SearchEntry, is_highlighted: bool) -> ef
         SearchEntryKind::GlossaryTerm => usize::MAX,
         _ => MAX_DESCRIPTION_LINES,
     };
-    let (label, told) = (entry.label.as_str(), entry.told.as_str());
+    let (label, told) = (entry.label.as_str(), entry.description.as_str());
     widgets::search_result_row(
         ui,
-        SearchResultRow { label, told, lines, kind: &kind, key: &key },
+        SearchResultRow { label, description: told, lines, kind: &kind, key: &key },
         is_highlighted,
     )
 }
@@ -223,7 +223,7 @@ impl CommandPalette {
     }
 
     /// Shows the palette if it is open.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         if !self.is_open {
             return;
         }

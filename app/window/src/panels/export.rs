@@ -1,6 +1,6 @@
 //! The export dialog: file format, time range and file name.
 
-use actions::UiAction;
+use actions::Action;
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Id, Key, Modal, Ui};
@@ -57,7 +57,7 @@ impl ExportDialog {
     }
 
     /// Shows the dialog if it is open.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         if !self.is_open {
             return;
         }
@@ -79,7 +79,7 @@ impl ExportDialog {
                 if Button::primary("Save").show(ui).clicked() || entered {
                     match self.build_export_action() {
                         Ok(export) => {
-                            actions.push(UiAction::Export(export));
+                            actions.push(Action::Export(export));
                             done = true;
                         }
                         Err(error) => self.error = Some(error),

@@ -1,6 +1,6 @@
 //! Toast notifications, shown above the time bar.
 
-use actions::UiAction;
+use actions::Action;
 use actions::icon::Icon;
 use actions::within::Within;
 use drawing::theme::{self, spacing};
@@ -18,7 +18,7 @@ pub fn show_toasts(
     ui: &mut Ui,
     state: &State,
     bottom_inset: f32,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) -> Option<usize> {
     announce(ui, &state.toasts.announcement);
     let mut dismissed = None;
@@ -28,12 +28,12 @@ pub fn show_toasts(
     }
     let room = (ui.content_rect().width() - 4.0 * spacing::WIDE_GAP).within(120.0, MAX_WIDTH);
     // In a puzzle, toasts cover neither the run nor the controls for the next move.
-    let (anchor, offset, room) = match (state.home.is_none() && state.unsolved_puzzle().is_some(), state.wide)
+    let (anchor, offset, room) = match (state.page.is_none() && state.unsolved_puzzle().is_some(), state.wide)
     {
         (true, true) => (Align2::LEFT_BOTTOM, vec2(spacing::STANDARD_GAP, -spacing::STANDARD_GAP), 320.0),
         (true, false) => (Align2::CENTER_TOP, vec2(0.0, 0.0), room),
         // On a phone, the lesson's text is at the bottom.
-        (false, _) if room < MAX_WIDTH && state.home.is_none() && state.lesson.is_some() => {
+        (false, _) if room < MAX_WIDTH && state.page.is_none() && state.lesson.is_some() => {
             (Align2::CENTER_TOP, vec2(0.0, 0.0), room)
         }
         (false, _) => (Align2::CENTER_BOTTOM, vec2(0.0, -bottom_inset - spacing::WIDE_GAP), room),
@@ -56,11 +56,11 @@ pub fn show_toasts(
                         dismissed = Some(index);
                     }
                 });
-                if toast.ways.is_empty() {
+                if toast.buttons.is_empty() {
                     return;
                 }
                 ui.horizontal_wrapped(|ui| {
-                    for (name, action) in &toast.ways {
+                    for (name, action) in &toast.buttons {
                         if widgets::Button::secondary(name).show(ui).clicked() {
                             actions.push(action.clone());
                             dismissed = Some(index);

@@ -1,9 +1,9 @@
 //! The top bar: the lab menu, the verdict, search and sharing. It also has the playback controls, which other bars use.
 
-use actions::command::Command as Key;
+use actions::command::MenuCommand;
 use actions::icon::Icon;
 use actions::verdict::Verdict;
-use actions::{AppPage, DebugAction, DebugCommandInfo, Selection, SidePanelTab, UiAction, orders};
+use actions::{Action, AppPage, DebugAction, DebugCommandInfo, Selection, SidePanelTab, orders};
 use drawing::icons;
 use drawing::shortcuts::{debug_shortcut_label, shortcut_label};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
@@ -37,7 +37,7 @@ pub(crate) fn has_room_for_assignment(ui: &Ui, state: &State) -> bool {
 }
 
 /// Shows the top bar of the desktop layout.
-pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let bar_width = ui.available_width();
     ui.horizontal_centered(|ui| {
         show_logo(
@@ -119,7 +119,7 @@ fn show_debug_button(ui: &mut Ui, state: &State) {
 }
 
 /// Shows the top bar of a phone: the title, the verdict and the menu.
-pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     ui.horizontal_centered(|ui| {
         if state.has_left_scene() {
             // The button takes the logo's place and its margins, because the title has no width to spare.
@@ -161,7 +161,7 @@ fn bar_title(state: &State) -> &str {
 
 /// Shows the verdict badge beside the title on a narrow top bar. If both do not fit, the badge shrinks to an icon, unless it
 /// reports a problem, in which case the title is truncated.
-fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     /// The width of the step counter beside a lesson's title.
     const STEP_COUNTER_WIDTH: f32 = 52.0;
     /// The maximum fraction of the bar that the badge takes to report a problem.
@@ -206,18 +206,21 @@ fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<UiAc
 }
 
 /// Shows the top bar of a phone in landscape, which also holds the playback controls.
-pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     ui.horizontal_centered(|ui| {
         show_logo(ui, false, actions);
         if ui.available_width() > 560.0 && state.lesson.is_none() {
             ui.label(theme::subtitle_text(bar_title(state)));
         }
-        let controls = [Key::StepBack, Key::PlayOrPause, Key::StepForward];
+        let controls = [MenuCommand::StepBack, MenuCommand::PlayOrPause, MenuCommand::StepForward];
         for key in controls.into_iter().filter(|_| !state.is_beginner_mode()) {
-            let button =
-                if key == Key::PlayOrPause { play_button(ui, state) } else { command_icon_button(ui, key) };
+            let button = if key == MenuCommand::PlayOrPause {
+                play_button(ui, state)
+            } else {
+                command_icon_button(ui, key)
+            };
             if button.clicked() {
-                actions.push(UiAction::Window(key));
+                actions.push(Action::Menu(key));
             }
         }
         if !state.is_beginner_mode() || state.lesson_allows_ui_element("time") {
@@ -238,22 +241,22 @@ pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Ui
 }
 
 /// Attaches the main menu to `button`.
-pub fn attach_main_menu_popup(button: &Response, actions: &mut Vec<UiAction>) {
+pub fn attach_main_menu_popup(button: &Response, actions: &mut Vec<Action>) {
     attach_phone_menu(button, None, actions);
 }
 
 /// Attaches the main menu to `button`. With `state`, it can also save a picture, because a phone has no “Share” button.
-fn attach_phone_menu(button: &Response, state: Option<&State>, actions: &mut Vec<UiAction>) {
+fn attach_phone_menu(button: &Response, state: Option<&State>, actions: &mut Vec<Action>) {
     Popup::menu(button).show(|ui| {
         widgets::show_scrollable_menu(ui, button, |ui| {
             for key in MENU_COMMANDS {
                 // Only a phone has this menu, and its top bar has no room for the button.
-                if *key == Key::EditProgram && ui.button(DebugCommandInfo::TOGGLE.label).clicked() {
-                    actions.push(UiAction::OpenText(DebugCommandInfo::TOGGLE.address.to_owned()));
+                if *key == MenuCommand::EditProgram && ui.button(DebugCommandInfo::TOGGLE.label).clicked() {
+                    actions.push(Action::OpenText(DebugCommandInfo::TOGGLE.address.to_owned()));
                     ui.close();
                 }
                 show_menu_entry(ui, *key, actions);
-                if let Some(state) = state.filter(|_| *key == Key::Export) {
+                if let Some(state) = state.filter(|_| *key == MenuCommand::Export) {
                     show_picture_entries(ui, state, actions);
                 }
             }
@@ -262,32 +265,32 @@ fn attach_phone_menu(button: &Response, state: Option<&State>, actions: &mut Vec
     });
 }
 
-fn show_menu_entry(ui: &mut Ui, key: Key, actions: &mut Vec<UiAction>) {
+fn show_menu_entry(ui: &mut Ui, key: MenuCommand, actions: &mut Vec<Action>) {
     // Only a browser has a file picker. Its entry goes above “Export”.
     #[cfg(target_arch = "wasm32")]
-    if key == Key::Export && ui.button("Open a file…").clicked() {
+    if key == MenuCommand::Export && ui.button("Open a file…").clicked() {
         if !crate::files::dropped::try_open_file_picker(ui.ctx()) {
-            actions.push(UiAction::Say(
+            actions.push(Action::Toast(
                 "This browser has no file picker. Drop the file on the window instead".to_owned(),
             ));
         }
         ui.close();
     }
-    if key == Key::SendRequest {
+    if key == MenuCommand::SendRequest {
         mode_switch::show_menu_entry(ui, actions);
         if ui.button(orders::TITLE).clicked() {
-            actions.push(UiAction::OpenText(orders::ADDRESS.to_owned()));
+            actions.push(Action::OpenText(orders::ADDRESS.to_owned()));
             ui.close();
         }
     }
-    if key == Key::BrowseLabs && ui.button("Practice").clicked() {
+    if key == MenuCommand::BrowseLabs && ui.button("Practice").clicked() {
         actions.push(state::pages::address::Page::PRACTICE.open_action());
         ui.close();
     }
     let text =
         (key.entry().label, eframe::egui::Atom::grow(), RichText::new(shortcut_label(ui.ctx(), key)).weak());
     if ui.button(text).clicked() {
-        actions.push(UiAction::Window(key));
+        actions.push(Action::Menu(key));
         ui.close();
     }
 }
@@ -297,34 +300,34 @@ const MENU_COLUMN_WIDTH: f32 = 216.0;
 /// The gap between two columns of the lab menu, in points.
 const MENU_COLUMN_GAP: f32 = 24.0;
 
-const MENU_COMMANDS: &[Key] = &[
-    Key::GoHome,
-    Key::BrowseLessons,
-    Key::BrowseLabs,
-    Key::ShowFailureGallery,
-    Key::ShowLabSettings,
-    Key::ShowCommandList,
-    Key::SendRequest,
-    Key::SearchForViolation,
-    Key::EditProgram,
-    Key::CompareSideBySide,
-    Key::RunUntil,
-    Key::HealAllFaults,
-    Key::Undo,
-    Key::Redo,
-    Key::CopyLink,
-    Key::AddCaption,
-    Key::Export,
-    Key::ShowFigures,
-    Key::ShowConsistencyModels,
-    Key::StartPresentation,
-    Key::CreateAssignment,
-    Key::ShowGlossary,
-    Key::ShowCausedFailures,
-    Key::OpenCommandPalette,
-    Key::ToggleTheme,
-    Key::ShowPreferences,
-    Key::ShowWelcomeScreen,
+const MENU_COMMANDS: &[MenuCommand] = &[
+    MenuCommand::GoHome,
+    MenuCommand::BrowseLessons,
+    MenuCommand::BrowseLabs,
+    MenuCommand::ShowFailureGallery,
+    MenuCommand::ShowLabSettings,
+    MenuCommand::ShowCommandList,
+    MenuCommand::SendRequest,
+    MenuCommand::SearchForViolation,
+    MenuCommand::EditProgram,
+    MenuCommand::CompareSideBySide,
+    MenuCommand::RunUntil,
+    MenuCommand::HealAllFaults,
+    MenuCommand::Undo,
+    MenuCommand::Redo,
+    MenuCommand::CopyLink,
+    MenuCommand::AddCaption,
+    MenuCommand::Export,
+    MenuCommand::ShowFigures,
+    MenuCommand::ShowConsistencyModels,
+    MenuCommand::StartPresentation,
+    MenuCommand::CreateAssignment,
+    MenuCommand::ShowGlossary,
+    MenuCommand::ShowCausedFailures,
+    MenuCommand::OpenCommandPalette,
+    MenuCommand::ToggleTheme,
+    MenuCommand::ShowPreferences,
+    MenuCommand::ShowWelcomeScreen,
 ];
 
 /// The empty bar at the top of a page that covers the run, such as the home page.
@@ -339,7 +342,7 @@ pub(crate) fn page_bar(ui: &Ui, is_phone: bool) -> Panel {
 }
 
 /// Shows the logo, which opens the home page. `shows_app_name` adds the app's name.
-pub fn show_logo(ui: &mut Ui, shows_app_name: bool, actions: &mut Vec<UiAction>) {
+pub fn show_logo(ui: &mut Ui, shows_app_name: bool, actions: &mut Vec<Action>) {
     let palette = theme::palette(ui);
     let words = WidgetText::from(theme::subtitle_text("Potholes"));
     let galley = words.into_galley(ui, None, f32::INFINITY, TextStyle::Body);
@@ -356,14 +359,14 @@ pub fn show_logo(ui: &mut Ui, shows_app_name: bool, actions: &mut Vec<UiAction>)
         let top = rect.center().y - galley.size().y / 2.0;
         ui.painter().galley(eframe::egui::pos2(left, top), galley, palette.text);
     }
-    if widgets::with_tooltip(response, "Home", &shortcut_label(ui.ctx(), Key::GoHome)).clicked() {
-        actions.push(UiAction::Open(Some(AppPage::Home)));
+    if widgets::with_tooltip(response, "Home", &shortcut_label(ui.ctx(), MenuCommand::GoHome)).clicked() {
+        actions.push(Action::Open(Some(AppPage::Home)));
     }
     ui.add_space(spacing::STANDARD_GAP);
 }
 
 /// Shows the button that opens the lab menu.
-fn show_lab_picker(ui: &mut Ui, title: &str, bar_width: f32, actions: &mut Vec<UiAction>) {
+fn show_lab_picker(ui: &mut Ui, title: &str, bar_width: f32, actions: &mut Vec<Action>) {
     let max_width = (ui.available_width() - WIDTH_RIGHT_OF_TITLE).max(MIN_LAB_PICKER_WIDTH);
     let picker = ui
         .scope(|ui| {
@@ -422,10 +425,9 @@ fn show_lab_picker(ui: &mut Ui, title: &str, bar_width: f32, actions: &mut Vec<U
 }
 
 /// With nothing selected, the inspector describes the lab.
-const DESCRIBE_LAB: [UiAction; 2] =
-    [UiAction::Select(Selection::None), UiAction::ShowTab(SidePanelTab::Inspector)];
+const DESCRIBE_LAB: [Action; 2] = [Action::Select(Selection::None), Action::ShowTab(SidePanelTab::Inspector)];
 
-fn show_about_entry(ui: &mut Ui, actions: &mut Vec<UiAction>) {
+fn show_about_entry(ui: &mut Ui, actions: &mut Vec<Action>) {
     if ui.button("About this lab").clicked() {
         actions.extend(DESCRIBE_LAB);
         ui.close();
@@ -456,7 +458,7 @@ fn lab_entry_width(ui: &Ui, about: &sim::lab::LabDescription) -> f32 {
     galley.size().x + 2.0 * ui.spacing().button_padding.x + ui.spacing().icon_spacing + spacing::TIGHT_GAP
 }
 
-fn show_lab_entries(ui: &mut Ui, actions: &mut Vec<UiAction>) {
+fn show_lab_entries(ui: &mut Ui, actions: &mut Vec<Action>) {
     ui.style_mut().wrap_mode = Some(TextWrapMode::Truncate);
     for lab in catalog::labs() {
         let about = lab.about();
@@ -466,7 +468,7 @@ fn show_lab_entries(ui: &mut Ui, actions: &mut Vec<UiAction>) {
             ui.button(about.title).on_hover_text(about.subtitle)
         };
         if entry.clicked() {
-            actions.push(UiAction::OpenLab(about.id));
+            actions.push(Action::OpenLab(about.id));
             ui.close();
         }
     }
@@ -474,18 +476,18 @@ fn show_lab_entries(ui: &mut Ui, actions: &mut Vec<UiAction>) {
 
 /// Shows the playback buttons: step back, play and step forward, between two buttons that jump to the previous and the next
 /// important event, skipping routine ones.
-pub fn show_playback_controls(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_playback_controls(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let spacing = std::mem::replace(&mut ui.spacing_mut().item_spacing.x, 2.0);
-    let mut press = |clicked: bool, key: Key| {
+    let mut press = |clicked: bool, key: MenuCommand| {
         if clicked {
-            actions.push(UiAction::Window(key));
+            actions.push(Action::Menu(key));
         }
     };
-    for key in [Key::PreviousKeyEvent, Key::StepBack] {
+    for key in [MenuCommand::PreviousKeyEvent, MenuCommand::StepBack] {
         press(command_icon_button(ui, key).clicked(), key);
     }
-    press(play_button(ui, state).clicked(), Key::PlayOrPause);
-    for key in [Key::StepForward, Key::NextKeyEvent] {
+    press(play_button(ui, state).clicked(), MenuCommand::PlayOrPause);
+    for key in [MenuCommand::StepForward, MenuCommand::NextKeyEvent] {
         press(command_icon_button(ui, key).clicked(), key);
     }
     ui.spacing_mut().item_spacing.x = spacing;
@@ -496,25 +498,25 @@ pub fn play_button(ui: &mut Ui, state: &State) -> Response {
     let (icon, name) = if state.pace.is_playing() { (Icon::Pause, "Pause") } else { (Icon::Play, "Play") };
     if state.lesson.is_some() {
         // During a lesson, only the lesson's own button is prominent.
-        return widgets::icon_button(ui, icon, name, &shortcut_label(ui.ctx(), Key::PlayOrPause));
+        return widgets::icon_button(ui, icon, name, &shortcut_label(ui.ctx(), MenuCommand::PlayOrPause));
     }
-    widgets::round_button(ui, icon, name, &shortcut_label(ui.ctx(), Key::PlayOrPause))
+    widgets::round_button(ui, icon, name, &shortcut_label(ui.ctx(), MenuCommand::PlayOrPause))
 }
 
 /// Shows an icon button for an app command, such as "Step back". `key` identifies the command, not a keyboard key. The caller
 /// must run the command if the button is clicked.
-pub fn command_icon_button(ui: &mut Ui, key: Key) -> Response {
+pub fn command_icon_button(ui: &mut Ui, key: MenuCommand) -> Response {
     let entry = key.entry();
     widgets::icon_button(ui, entry.icon.unwrap_or(Icon::More), entry.label, &shortcut_label(ui.ctx(), key))
 }
 
 /// Shows the current simulated time and, when viewing the past, the "Go to latest" button.
-pub fn show_clock(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_clock(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let now = state.playback.shown_moment().at.to_string();
     let text = RichText::new(now.clone()).font(theme::mono_medium_font(TextSize::Subtitle));
     let clock = ui.label(text);
     ui.ctx().accesskit_node_builder(clock.id, |node| node.set_description("Current simulated time"));
-    if let Some(share) = state.working {
+    if let Some(share) = state.seek_progress {
         ui.label(theme::secondary_text(ui, format!("{:.0} %", share * 100.0)));
     } else if state.playback.is_showing_past() && !state.is_beginner_mode() {
         let frontier = state.playback.latest_simulated_moment().at;
@@ -525,14 +527,14 @@ pub fn show_clock(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         let back = widgets::text_link(ui, "Latest");
         widgets::set_accessible_name(ui, &back, eframe::egui::Role::Button, "Go to latest");
         if back.on_hover_text(meaning).clicked() {
-            actions.push(UiAction::Window(Key::GoToEnd));
+            actions.push(Action::Menu(MenuCommand::GoToEnd));
         }
     }
 }
 
 /// Shows a badge with the run's most serious verdict so far, using the long label if `is_wide` is set. Clicking it opens the
 /// verdict panel.
-pub fn show_verdict_badge(ui: &mut Ui, state: &State, is_wide: bool, actions: &mut Vec<UiAction>) {
+pub fn show_verdict_badge(ui: &mut Ui, state: &State, is_wide: bool, actions: &mut Vec<Action>) {
     let headline = state.verdict_headline();
     let room = ui.available_width();
     let words = if is_wide { &headline.words } else { &headline.short };
@@ -547,61 +549,61 @@ pub fn show_verdict_badge(ui: &mut Ui, state: &State, is_wide: bool, actions: &m
 }
 
 /// Opens what the verdict badge reports. A failure that violates no guarantee is one that the open problem defines.
-fn details_action(state: &State, verdict: Verdict) -> UiAction {
+fn details_action(state: &State, verdict: Verdict) -> Action {
     if let Some((_, tab)) = state.failed_test_headline() {
-        return UiAction::ShowTab(tab);
+        return Action::ShowTab(tab);
     }
     let is_about_task = match state.playback.harm() {
         None => verdict == Verdict::Violated && state.assignment.is_some(),
         Some(harm) => harm.is_failure() && state.is_puzzle_goal_unmet(),
     };
     match is_about_task {
-        true => UiAction::Open(Some(AppPage::AssignmentInstructions)),
-        false => UiAction::ShowTab(SidePanelTab::Verdict),
+        true => Action::Open(Some(AppPage::AssignmentInstructions)),
+        false => Action::ShowTab(SidePanelTab::Verdict),
     }
 }
 
 /// What the stage shows can be shared as a link or as a picture.
-fn attach_share_menu(button: &Response, state: &State, actions: &mut Vec<UiAction>) {
+fn attach_share_menu(button: &Response, state: &State, actions: &mut Vec<Action>) {
     Popup::menu(button).show(|ui| {
-        show_menu_entry(ui, Key::CopyLink, actions);
+        show_menu_entry(ui, MenuCommand::CopyLink, actions);
         show_picture_entries(ui, state, actions);
     });
 }
 
-fn show_picture_entries(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_picture_entries(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     for (label, request) in state.picture_menu_entries() {
         if ui.button(label).clicked() {
-            actions.push(UiAction::Export(request));
+            actions.push(Action::Export(request));
             ui.close();
         }
     }
 }
 
-fn show_icon_buttons(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec<UiAction>) {
+fn show_icon_buttons(ui: &mut Ui, state: &State, bar_width: f32, actions: &mut Vec<Action>) {
     // Where the lab menu is shown, it has the theme.
     let has_menu = !state.is_welcome_screen() && !state.is_beginner_mode();
-    for key in [Key::ToggleTheme, Key::CopyLink].into_iter().skip(usize::from(has_menu)) {
+    for key in [MenuCommand::ToggleTheme, MenuCommand::CopyLink].into_iter().skip(usize::from(has_menu)) {
         let button = match has_menu && bar_width > MIN_WIDTH_FOR_APP_NAME {
             true => {
                 widgets::Button::secondary("Share").icon(Icon::Link).tooltip("Share this moment").show(ui)
             }
             false => command_icon_button(ui, key),
         };
-        if key == Key::CopyLink && state.picture_menu_entries().next().is_some() {
+        if key == MenuCommand::CopyLink && state.picture_menu_entries().next().is_some() {
             attach_share_menu(&button, state, actions);
         } else if button.clicked() {
-            actions.push(UiAction::Window(key));
+            actions.push(Action::Menu(key));
         }
     }
-    let key = shortcut_label(ui.ctx(), Key::OpenCommandPalette);
+    let key = shortcut_label(ui.ctx(), MenuCommand::OpenCommandPalette);
     let is_wide = bar_width > if state.is_welcome_screen() { 480.0 } else { MIN_WIDTH_FOR_SEARCH_LABEL };
     let search = if is_wide {
         widgets::search_button(ui, &key)
     } else {
-        command_icon_button(ui, Key::OpenCommandPalette)
+        command_icon_button(ui, MenuCommand::OpenCommandPalette)
     };
     if search.clicked() {
-        actions.push(UiAction::Window(Key::OpenCommandPalette));
+        actions.push(Action::Menu(MenuCommand::OpenCommandPalette));
     }
 }

@@ -1,6 +1,6 @@
 //! The cluster diagram, with the status chips above it and the narration line below it.
 
-use actions::UiAction;
+use actions::Action;
 use drawing::canvas::menu::LabMenuEntries;
 use drawing::canvas::{self, Canvas};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
@@ -29,7 +29,7 @@ const CHECKLIST_BUTTON_WIDTH: f32 = 92.0;
 impl App {
     /// Shows the cluster diagram, with the row of status chips above it and the narration line below it. Those two shrink or
     /// disappear if `rect` is short.
-    pub(super) fn cluster_ui(&mut self, ui: &mut Ui, rect: Rect, actions: &mut Vec<UiAction>) {
+    pub(super) fn cluster_ui(&mut self, ui: &mut Ui, rect: Rect, actions: &mut Vec<Action>) {
         let Self { state, panel_states, .. } = self;
         let (plain, lists) = (state.is_beginner_mode(), state.shopping_lists());
         let area = if plain { shopping_lists::capped_drawing_area(rect) } else { rect };
@@ -152,7 +152,7 @@ pub(super) fn canvas_ui(
     state: &State,
     is_beginner_mode: bool,
     [top_inset, bottom_inset]: [f32; 2],
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let lab = state.lab();
     let you = ActorId::client(1);

@@ -1,7 +1,7 @@
 //! The views that go with the cluster: the lab's overview (or strip, rules or charts) and the timeline. This module builds their
 //! inputs from the app's state and reports their preferred heights.
 
-use actions::{MESSAGES_TAB_ID, RULES_TAB_ID, UiAction};
+use actions::{Action, MESSAGES_TAB_ID, RULES_TAB_ID};
 use drawing::plot::time_series::{self, TimeSeriesPanel};
 use drawing::timeline::{self, Timeline};
 use drawing::whiteboard::views::{self, LabViewPanel};
@@ -108,7 +108,7 @@ pub(crate) fn view_ui(
     widgets: &mut WidgetsBelowCanvas,
     state: &State,
     tabs: &[&str],
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let pictures_of = state.run_with_separate_pictures();
     widgets.lab_view_panel.set_display_names(state.lab().names());
@@ -169,7 +169,7 @@ pub(crate) fn compared_picture_ui(
     widgets: &mut WidgetsBelowCanvas,
     (state, playback): (&State, &Playback),
     matching: Option<Presentation>,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) -> Presentation {
     let tab = &mut widgets.overview_tab;
     tab.presentation = matching.unwrap_or(Presentation {
@@ -185,12 +185,7 @@ pub(crate) fn compared_picture_ui(
 }
 
 /// Shows the timeline of the open run, `state.playback`.
-pub fn timeline_ui(
-    ui: &mut Ui,
-    widgets: &mut WidgetsBelowCanvas,
-    state: &State,
-    actions: &mut Vec<UiAction>,
-) {
+pub fn timeline_ui(ui: &mut Ui, widgets: &mut WidgetsBelowCanvas, state: &State, actions: &mut Vec<Action>) {
     playback_timeline_ui(ui, widgets, state, &state.playback, actions);
 }
 
@@ -199,7 +194,7 @@ pub(crate) fn time_axis_ui(
     ui: &mut Ui,
     widgets: &mut WidgetsBelowCanvas,
     state: &State,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     widgets.timeline.set_display_names(state.lab().names());
     let markers = state.analysis_timeline_markers();
@@ -214,7 +209,7 @@ pub fn playback_timeline_ui(
     widgets: &mut WidgetsBelowCanvas,
     state: &State,
     playback: &Playback,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     // The markers for explanations and comparisons belong to the main run.
     let markers = if is_open_run(state, playback) { state.analysis_timeline_markers() } else { Vec::new() };
@@ -260,7 +255,7 @@ fn timeline_inputs_for<'a>(
     };
     timeline::TimelineInputs {
         going_to: playback.seek_target().map(|moment| moment.at),
-        flights: &playback.view().flights,
+        in_flight: &playback.view().in_flight,
         proof,
         broken_at,
         future: !(state.is_prediction_pending() || is_main && state.point_of_view_actor().is_some()),

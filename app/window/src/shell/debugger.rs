@@ -3,7 +3,7 @@
 
 use actions::icon::Icon;
 use actions::within::Within;
-use actions::{Answer, DebugAction, DebugCommand, Pane, SidePanelTab, UiAction};
+use actions::{Action, Answer, DebugAction, DebugCommand, Pane, SidePanelTab};
 use drawing::diagram::DiagramView;
 use drawing::theme::{self, spacing};
 use drawing::widgets;
@@ -124,7 +124,7 @@ impl App {
         &mut self,
         ui: &mut Ui,
         is_phone: bool,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) -> f32 {
         let size = ui.available_size();
         if size.x < MIN_SIZE_FOR_CODE_COLUMN[0] || size.y < MIN_SIZE_FOR_CODE_COLUMN[1] {
@@ -162,7 +162,7 @@ impl App {
     }
 
     /// Shows the cluster and the answer above the values, which need the whole width to put the nodes side by side.
-    fn debugger_stage_ui(&mut self, ui: &mut Ui, lesson: Option<Pane>, actions: &mut Vec<UiAction>) {
+    fn debugger_stage_ui(&mut self, ui: &mut Ui, lesson: Option<Pane>, actions: &mut Vec<Action>) {
         let stage = ui.max_rect();
         let messages = self.state.story_scene().map(|_| Pane::Messages);
         let with_optional =
@@ -195,7 +195,7 @@ impl App {
     }
 
     /// Shows the answer beside one of the other panes. The values have the whole window until one of them is clicked.
-    fn small_debugger_ui(&mut self, ui: &mut Ui, is_phone: bool, actions: &mut Vec<UiAction>) -> f32 {
+    fn small_debugger_ui(&mut self, ui: &mut Ui, is_phone: bool, actions: &mut Vec<Action>) -> f32 {
         let is_short = super::is_short_landscape(ui.available_size());
         if is_short {
             self.landscape_bar_ui(ui, actions);
@@ -237,7 +237,7 @@ impl App {
     }
 
     /// Shows the one of `panes` that was last brought to the front, below tabs for all of them.
-    fn pane_group_ui(&mut self, ui: &mut Ui, rect: Rect, panes: &[Pane], actions: &mut Vec<UiAction>) {
+    fn pane_group_ui(&mut self, ui: &mut Ui, rect: Rect, panes: &[Pane], actions: &mut Vec<Action>) {
         self.pane_group_with_toggle_ui(ui, rect, panes, false, actions);
     }
 
@@ -248,7 +248,7 @@ impl App {
         rect: Rect,
         panes: &[Pane],
         has_toggle: bool,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let state = &self.state;
         let Some(front) = state.debugger.frontmost(panes) else { return };
@@ -280,7 +280,7 @@ impl App {
         ui.painter().line(corners.to_vec(), theme::divider_stroke(ui));
     }
 
-    fn pane_ui(&mut self, ui: &mut Ui, rect: Rect, pane: Pane, actions: &mut Vec<UiAction>) {
+    fn pane_ui(&mut self, ui: &mut Ui, rect: Rect, pane: Pane, actions: &mut Vec<Action>) {
         let inside = rect.shrink2(vec2(PANE_MARGIN, spacing::TIGHT_GAP));
         let salt = format!("{pane:?}");
         match pane {
@@ -320,7 +320,7 @@ impl App {
         }
     }
 
-    fn answer_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn answer_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let (state, panes) = (&self.state, &mut self.panel_states.debugger);
         let run = state.run_navigation_index();
         match state.debugger.answer {

@@ -1,9 +1,9 @@
 //! The right column of a lab that runs the learner's program: the editor, and below it any panel that has no room on the stage.
 //! The editor stays in place whatever is selected.
 
-use actions::command::Command;
+use actions::command::MenuCommand;
 use actions::icon::Icon;
-use actions::{RunEdit, SidePanelTab, UiAction, ViolationSearchAction};
+use actions::{Action, RunEdit, SidePanelTab, ViolationSearchAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets;
 use eframe::egui::{CentralPanel, Frame, Margin, Panel, Rect, Ui, UiBuilder, pos2, vec2};
@@ -44,7 +44,7 @@ impl App {
         &mut self,
         ui: &mut Ui,
         has_lesson_tab: bool,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) -> TimeBar {
         let available = ui.available_rect_before_wrap();
         let [of_window, of_rest] = EDITOR_WIDTH_FRACTIONS;
@@ -109,12 +109,12 @@ impl App {
     }
 
     /// Shows the narrow bar that replaces a hidden editor, with a button that reopens it.
-    pub(super) fn collapsed_editor_ui(ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    pub(super) fn collapsed_editor_ui(ui: &mut Ui, actions: &mut Vec<Action>) {
         let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(2, 8));
         let width = theme::control_height(ui) + 6.0;
         Panel::right("rail").exact_size(width).resizable(false).frame(frame).show(ui, |ui| {
             if widgets::icon_button(ui, Icon::ChevronLeft, "Show the program", "").clicked() {
-                actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
+                actions.push(Action::ShowTab(SidePanelTab::CodeEditor));
             }
         });
     }
@@ -124,7 +124,7 @@ impl App {
         ui: &mut Ui,
         has_lesson_tab: bool,
         is_panel_on_stage: bool,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let whole = ui.max_rect();
         ui.expand_to_include_rect(whole);
@@ -162,12 +162,12 @@ impl App {
         with_clipped_ui(ui, head.with_min_y(head.top() + spacing::TIGHT_GAP), "pane tabs", |ui| {
             let titles: Vec<&str> = tabs.iter().map(|tab| tab_title(*tab, &self.state)).collect();
             let active = tabs.iter().position(|tab| Some(*tab) == shown.or(open_panel)).unwrap_or(tabs.len());
-            actions.extend(widgets::tab_bar(ui, &titles, active).map(|index| UiAction::ShowTab(tabs[index])));
+            actions.extend(widgets::tab_bar(ui, &titles, active).map(|index| Action::ShowTab(tabs[index])));
         });
         let Some(tab) = shown else { return };
         with_clipped_ui(ui, head.with_min_x(head.right() - header), "close pane", |ui| {
             if widgets::icon_button(ui, Icon::ChevronDown, "Fold this pane", "").clicked() {
-                actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
+                actions.push(Action::ShowTab(SidePanelTab::CodeEditor));
             }
         });
         with_clipped_ui(ui, body, "pane", |ui| match tab {
@@ -204,29 +204,29 @@ impl App {
 
     /// Opens the language reference if `action` asks for it, and closes it if `action` shows something that the reference
     /// would cover.
-    pub(super) fn update_language_reference_visibility(&mut self, action: &UiAction) {
+    pub(super) fn update_language_reference_visibility(&mut self, action: &Action) {
         match action {
-            UiAction::Window(Command::ShowRhaiReference) => {
+            Action::Menu(MenuCommand::ShowRhaiReference) => {
                 self.panel_states
                     .language_reference
                     .select(self.panel_states.code_editor.language(&self.state));
                 self.panel_states.language_reference_opened_in_run = Some(self.state.run_navigation_index());
-                self.state.page = None;
+                self.state.overlay = None;
             }
-            UiAction::Edit(RunEdit::Code(_))
-            | UiAction::Search(
+            Action::Edit(RunEdit::Code(_))
+            | Action::Search(
                 ViolationSearchAction::StartSearch
                 | ViolationSearchAction::PlayFoundRun
                 | ViolationSearchAction::OpenFoundRun,
             )
-            | UiAction::Lesson(_)
-            | UiAction::Open(Some(_))
-            | UiAction::Window(
-                Command::GoHome
-                | Command::BrowseLabs
-                | Command::BrowseLessons
-                | Command::ShowFailureGallery
-                | Command::StartPresentation,
+            | Action::Lesson(_)
+            | Action::Open(Some(_))
+            | Action::Menu(
+                MenuCommand::GoHome
+                | MenuCommand::BrowseLabs
+                | MenuCommand::BrowseLessons
+                | MenuCommand::ShowFailureGallery
+                | MenuCommand::StartPresentation,
             ) => {
                 self.panel_states.language_reference_opened_in_run = None;
             }

@@ -1,6 +1,6 @@
 //! The layout of a lesson's exercise, which takes the place of the cluster and the time bar.
 
-use actions::UiAction;
+use actions::Action;
 use drawing::theme;
 use eframe::egui::{CentralPanel, Margin, Panel, ScrollArea, Ui};
 
@@ -14,7 +14,7 @@ const MAX_EXERCISE_WIDTH: f32 = 860.0;
 const MARGIN: Margin = Margin { left: 20, right: 16, top: 20, bottom: 8 };
 
 impl App {
-    pub(super) fn exercise_layout_ui(&mut self, ui: &mut Ui, is_phone: bool, actions: &mut Vec<UiAction>) {
+    pub(super) fn exercise_layout_ui(&mut self, ui: &mut Ui, is_phone: bool, actions: &mut Vec<Action>) {
         self.top_bar_ui(ui, is_phone, actions);
         let state = &self.state;
         let Some(open) = &state.lesson else { return };

@@ -1,6 +1,6 @@
 //! The layouts of the history editor: on its own page, and beside the text of a lesson's step.
 
-use actions::UiAction;
+use actions::Action;
 use drawing::theme;
 use eframe::egui::{CentralPanel, Margin, Panel, Ui};
 
@@ -17,7 +17,7 @@ const SHEET_HEIGHT_FRACTION: f32 = 0.3;
 
 impl App {
     /// Shows the window with the editor that [`state::State::shown_history_editor`] returns.
-    pub(super) fn history_editor_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    pub(super) fn history_editor_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let is_phone = WidthClass::from_width(ui.available_width()) == WidthClass::Phone;
         if self.state.shown_history_page().is_some() {
             history_editor::page::show_bar(ui, is_phone, &self.state.queued_actions, actions);
@@ -33,7 +33,7 @@ impl App {
             .show(ui, |ui| history_editor::show(ui, editor, &self.state.queued_actions));
     }
 
-    fn history_step_text_ui(&self, ui: &mut Ui, is_phone: bool, actions: &mut Vec<UiAction>) {
+    fn history_step_text_ui(&self, ui: &mut Ui, is_phone: bool, actions: &mut Vec<Action>) {
         let Some(open) = &self.state.lesson else { return };
         if is_phone {
             let height = (ui.available_height() * SHEET_HEIGHT_FRACTION).round();

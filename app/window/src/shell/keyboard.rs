@@ -1,7 +1,7 @@
 //! Keyboard shortcuts that apply to the whole window.
 
 use actions::command;
-use actions::{AppPage, DebugAction, Selection, UiAction};
+use actions::{Action, AppPage, DebugAction, Selection};
 use drawing::shortcuts::{DEBUG_SHORTCUTS, take_pressed_shortcuts};
 use eframe::egui::{self, Context, Key};
 use state::pages::address::Page;
@@ -20,12 +20,14 @@ impl App {
             return;
         }
         let letters = self.state.saved.preferences.letter_keys;
-        let at_home = self.state.home.is_some();
+        let at_home = self.state.page.is_some();
         // An overlay captures the keys, even a dialog whose field has lost the focus after invalid input.
         let is_covered = context.memory(|memory| memory.top_modal_layer().is_some());
         let is_covered = is_covered || self.panel_states.language_reference_opened_in_run.is_some();
-        let is_overlay_open =
-            self.panel_states.command_palette.is_open() || self.state.page.is_some() || at_home || is_covered;
+        let is_overlay_open = self.panel_states.command_palette.is_open()
+            || self.state.overlay.is_some()
+            || at_home
+            || is_covered;
         let is_run_hidden = at_home
             || is_editing_history
             || self.state.shown_exercise().is_some()
@@ -40,11 +42,11 @@ impl App {
                 continue;
             }
             match command {
-                command::Command::OpenCommandPalette => self.focus_page_search(&pressed.typed),
-                command::Command::CopyLink if drawing::widgets::tree::has_focus(context) => {}
+                command::MenuCommand::OpenCommandPalette => self.focus_page_search(&pressed.typed),
+                command::MenuCommand::CopyLink if drawing::widgets::tree::has_focus(context) => {}
                 // Ignore commands that would affect a run that the user cannot see.
                 command if is_run_hidden && command.entry().topic != command::CommandCategory::Window => {}
-                command => self.apply_action(UiAction::Window(command)),
+                command => self.apply_action(Action::Menu(command)),
             }
         }
         if is_overlay_open || self.panel_states.command_palette.is_open() || context.text_edit_focused() {
@@ -58,7 +60,7 @@ impl App {
         let escaped = context.input(|input| input.key_pressed(Key::Escape));
         let chosen = self.state.selection != Selection::None || self.state.why.is_some();
         if escaped && chosen && !egui::Popup::is_any_open(context) {
-            self.apply_action(UiAction::Select(Selection::None));
+            self.apply_action(Action::Select(Selection::None));
         }
     }
 
@@ -84,14 +86,14 @@ impl App {
     /// Focuses the search field on the home page, or opens the command palette on any other page. `typed_events` is input that
     /// was typed right after the shortcut, and is passed on.
     pub(super) fn focus_page_search(&mut self, typed_events: &[egui::Event]) {
-        if self.state.shown_problem().is_some() && self.state.home.is_none()
+        if self.state.shown_problem().is_some() && self.state.page.is_none()
             || self.state.shown_page().is_some_and(|page| page != Page::Home)
             || self.state.shown_history_page().is_some()
         {
             // The palette's commands would act on a run that the learner cannot see.
-            self.apply_action(UiAction::Open(Some(AppPage::Home)));
+            self.apply_action(Action::Open(Some(AppPage::Home)));
         }
-        if self.state.home.is_some() && self.state.page.is_none() {
+        if self.state.page.is_some() && self.state.overlay.is_none() {
             self.panel_states.home_page.focus_search(typed_events);
         } else {
             self.panel_states.command_palette.open(typed_events);

@@ -26,7 +26,7 @@ use std::time::Duration;
 
 use actions::command;
 use actions::within::Within;
-use actions::{RULES_TAB_ID, SidePanelTab, UiAction, WindowLayoutMode};
+use actions::{Action, RULES_TAB_ID, SidePanelTab, WindowLayoutMode};
 use drawing::canvas::Canvas;
 use drawing::theme::{self, spacing};
 use drawing::timeline::Timeline;
@@ -228,11 +228,11 @@ impl App {
         if let Some(link) = link {
             state.open_startup_link(link, had_run);
         }
-        match (startup.told, startup.aside) {
+        match (startup.notice, startup.backup) {
             (Some(message), Some(backup)) => state.offer_backup_recovery(&message, backup),
             (message, backup) => {
                 state.toasts.show_message(message.unwrap_or_default());
-                state.aside = backup;
+                state.backup = backup;
             }
         }
         App {
@@ -423,20 +423,20 @@ impl App {
 
     /// Passes a user's action to [`State::apply_action`], after updating the panels that it affects. For example, opening the
     /// client request form gives that form the keyboard focus.
-    fn apply_action(&mut self, mut action: UiAction) {
+    fn apply_action(&mut self, mut action: Action) {
         files::eviction::refresh_backup(&self.state, &mut action);
-        if matches!(action, UiAction::Window(command::Command::SendRequest)) {
+        if matches!(action, Action::Menu(command::MenuCommand::SendRequest)) {
             self.panel_states.request_form.request_focus();
         }
         self.update_language_reference_visibility(&action);
         self.state.apply_user_action(action);
     }
 
-    fn apply_actions(&mut self, context: &Context, actions: Vec<UiAction>) {
-        let pointed = actions.iter().any(|action| matches!(action, UiAction::Preview(Some(_))));
+    fn apply_actions(&mut self, context: &Context, actions: Vec<Action>) {
+        let pointed = actions.iter().any(|action| matches!(action, Action::Preview(Some(_))));
         let had_preview = self.state.preview.is_some();
         if had_preview && !pointed {
-            self.state.apply_action(UiAction::Preview(None));
+            self.state.apply_action(Action::Preview(None));
         }
         let any = self.state.apply_queued_actions() || !actions.is_empty();
         for action in actions {
@@ -492,7 +492,7 @@ impl App {
         self.state.toasts.show_message(message);
     }
 
-    fn paint_window(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn paint_window(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         self.state.record_browser_entry();
         self.panel_states.reset_view_if_new_run(self.state.run_navigation_index());
         self.panel_states
@@ -513,7 +513,7 @@ impl App {
         self.state.is_dark = ui.ctx().theme() == egui::Theme::Dark;
         let is_desk = !self.state.has_sheet && self.state.stage == WindowLayoutMode::AllPanels;
         let shows_run =
-            self.state.history.is_none() && self.state.home.is_none() && !self.state.is_welcome_screen();
+            self.state.history.is_none() && self.state.page.is_none() && !self.state.is_welcome_screen();
         let shows_editor = is_desk
             && shows_run
             && self.state.has_editor()
@@ -537,7 +537,7 @@ impl App {
             self.panel_states.history_view.show(ui, open, is_phone, actions);
             return self.overlays_ui(ui, if is_phone { PHONE_BOTTOM_BAR_HEIGHT } else { 0.0 }, actions);
         }
-        if let Some(part) = self.state.home {
+        if let Some(part) = self.state.page {
             self.panel_states.home_page.show(
                 ui,
                 &self.state,
@@ -602,7 +602,7 @@ impl App {
     }
 
     /// Shows the overlays: modal pages, dialogs and toasts.
-    fn overlays_ui(&mut self, ui: &mut Ui, bottom_bar_height: f32, actions: &mut Vec<UiAction>) {
+    fn overlays_ui(&mut self, ui: &mut Ui, bottom_bar_height: f32, actions: &mut Vec<Action>) {
         if let Some(preferences) =
             pages::show_current_modal_page(ui, &self.state, &mut self.panel_states.modal_pages, actions)
         {
@@ -622,7 +622,7 @@ impl App {
         }
     }
 
-    fn top_bar_ui(&mut self, ui: &mut Ui, is_phone: bool, actions: &mut Vec<UiAction>) {
+    fn top_bar_ui(&mut self, ui: &mut Ui, is_phone: bool, actions: &mut Vec<Action>) {
         let height = if is_phone { PHONE_TOP_BAR_HEIGHT } else { spacing::TOP_BAR_HEIGHT };
         let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(12, 0));
         let state = &self.state;
@@ -644,7 +644,7 @@ impl App {
         linked_work::show_bar(ui, state);
     }
 
-    fn welcome_ui(&mut self, ui: &mut Ui, width_class: WidthClass, actions: &mut Vec<UiAction>) {
+    fn welcome_ui(&mut self, ui: &mut Ui, width_class: WidthClass, actions: &mut Vec<Action>) {
         self.top_bar_ui(ui, width_class == WidthClass::Phone, actions);
         let ground = Frame::new().fill(theme::palette(ui).canvas);
         CentralPanel::default().frame(ground).show(ui, |ui| {
@@ -657,7 +657,7 @@ impl App {
     }
 
     /// Shows the top bar, at most one column of text, the stage and the time bar. Returns the time bar's height.
-    fn desktop_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> f32 {
+    fn desktop_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) -> f32 {
         self.top_bar_ui(ui, false, actions);
         let (is_open, has_editor) = (self.state.is_inspector_shown(), self.state.has_editor());
         let has_lesson = self.state.lesson.is_some() || self.state.visible_summary().is_some();
@@ -702,7 +702,7 @@ impl App {
         bar.height()
     }
 
-    fn puzzle_column_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn puzzle_column_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let Self { state, panel_states, .. } = self;
         panel_states.is_card_docked = true;
         // The cluster must not move when a second fault needs another row of chips.
@@ -713,13 +713,13 @@ impl App {
         });
     }
 
-    fn central_stage_ui(&mut self, ui: &mut Ui, has_details: bool, actions: &mut Vec<UiAction>) {
+    fn central_stage_ui(&mut self, ui: &mut Ui, has_details: bool, actions: &mut Vec<Action>) {
         let frame = theme::canvas_background_frame(ui);
         CentralPanel::default().frame(frame).show(ui, |ui| self.stage_ui(ui, has_details, actions));
     }
 
     /// Shows the open lesson or, failing that, the story of the link that opened the run.
-    fn lesson_column_ui(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn lesson_column_ui(&self, ui: &mut Ui, actions: &mut Vec<Action>) {
         if let Some(open) = &self.state.lesson {
             lesson::show_lesson_panel(ui, &self.state, open, actions);
         } else if let Some(summary) = self.state.visible_summary() {
@@ -844,7 +844,7 @@ mod tests {
         let context = Context::default();
         theme::install_theme(&context);
         let mut state = State::at_welcome_screen(saved_state::SavedState::default());
-        state.apply_action(UiAction::OpenLab("2pc"));
+        state.apply_action(Action::OpenLab("2pc"));
         let run = state.playback.run().clone();
         let (keeper, _) = StatePersister::open(Box::<persistence::tests::Shelf>::default(), None, false);
         let mut app = App { persister: Some(keeper), ..App::from_state(state) };
@@ -860,7 +860,7 @@ mod tests {
             Some(panic_recovery_message(run.lab()).as_str())
         );
         paint(&mut app, App::run_frame);
-        app.state.apply_action(UiAction::Aside(actions::AppStateBackupAction::OpenBackedUpRun));
+        app.state.apply_action(Action::Backup(actions::AppStateBackupAction::OpenBackedUpRun));
         assert_eq!(app.state.playback.run(), &run);
         let again = catch_unwind(AssertUnwindSafe(|| paint(&mut app, |_, _| panic!("on purpose"))));
         assert!(again.is_err());

@@ -3,7 +3,7 @@
 use actions::command;
 use actions::icon::Icon;
 use actions::within::Within;
-use actions::{MESSAGES_TAB_ID, RULES_TAB_ID, SidePanelTab, UiAction};
+use actions::{Action, MESSAGES_TAB_ID, RULES_TAB_ID, SidePanelTab};
 use drawing::theme::{self, spacing};
 use drawing::timeline;
 use drawing::whiteboard::views::ViewTabs;
@@ -44,7 +44,7 @@ const CLUSTER_PANE_HEIGHT_BREAKPOINT: f32 = 260.0;
 const LANDSCAPE_CLUSTER_WIDTH_FRACTION: f32 = 0.54;
 
 impl App {
-    pub(super) fn phone_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    pub(super) fn phone_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         self.top_bar_ui(ui, true, actions);
         let bar = Frame::new().fill(theme::palette(ui).raised).inner_margin(Margin::symmetric(16, 0));
         let state = &self.state;
@@ -106,7 +106,7 @@ impl App {
         });
     }
 
-    pub(super) fn landscape_bar_ui(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    pub(super) fn landscape_bar_ui(&self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(12, 0));
         let line = Panel::top("top").exact_size(theme::control_height(ui) + 4.0).frame(frame);
         line.show(ui, |ui| top_bar::show_landscape_phone_bar(ui, &self.state, actions));
@@ -114,7 +114,7 @@ impl App {
     }
 
     /// Shows the layout for a short, wide window: a top bar, the cluster diagram on the left and the tabbed panels on the right.
-    pub(super) fn landscape_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    pub(super) fn landscape_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         self.landscape_bar_ui(ui, actions);
         CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
             let (left, right) = ui.max_rect().split_left_right_at_fraction(LANDSCAPE_CLUSTER_WIDTH_FRACTION);
@@ -196,7 +196,7 @@ impl App {
         ui: &mut Ui,
         rect: Rect,
         areas: PanesOutsideBottomSheet,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         ui.painter().rect_filled(rect, 0.0, theme::palette(ui).panel);
         ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
@@ -237,7 +237,7 @@ impl App {
         with_clipped_ui(ui, head, "sheet tabs", |ui| {
             let active = visible.iter().position(|(tab, _)| Some(*tab) == shown).unwrap_or(0);
             actions.extend(
-                widgets::tab_bar(ui, &names(&visible), active).map(|it| UiAction::ShowTab(visible[it].0)),
+                widgets::tab_bar(ui, &names(&visible), active).map(|it| Action::ShowTab(visible[it].0)),
             );
         });
         if has_menu {
@@ -245,7 +245,7 @@ impl App {
                 egui::Popup::menu(&widgets::icon_button(ui, Icon::More, "More views", "")).show(|ui| {
                     scene_bar::show_return_entry(ui, &self.state);
                     for (tab, name) in in_menu {
-                        actions.extend(ui.button(name).clicked().then_some(UiAction::ShowTab(tab)));
+                        actions.extend(ui.button(name).clicked().then_some(Action::ShowTab(tab)));
                     }
                     if !has_views {
                         return;
@@ -255,7 +255,7 @@ impl App {
                     ViewTabs { pictures_of, ..ViewTabs::new(self.state.lab().names(), &ids, "") }
                         .show_entries(ui, actions);
                     if actions.len() > count {
-                        actions.push(UiAction::ShowTab(SidePanelTab::LabSpecificViews));
+                        actions.push(Action::ShowTab(SidePanelTab::LabSpecificViews));
                     }
                 });
             });
@@ -286,7 +286,7 @@ impl App {
 
     /// Shows the Overview tab of the phone's bottom sheet, which holds the lab's overview diagram. If the run has a summary, its
     /// headline goes above the diagram.
-    fn bottom_sheet_overview_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn bottom_sheet_overview_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         if self.state.beside.is_some() {
             return self.compared_overview_diagrams_ui(ui, ui.max_rect(), actions);
         }
@@ -360,7 +360,7 @@ impl App {
 }
 
 /// Shows the playback controls in a phone's bottom bar.
-pub(super) fn bottom_bar_ui(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub(super) fn bottom_bar_ui(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     ui.horizontal_centered(|ui| {
         let controls = 3.0 * spacing::TOUCH_CONTROL_HEIGHT + 2.0 * spacing::STANDARD_GAP;
         // With very large text, only the playback buttons fit.
@@ -370,14 +370,17 @@ pub(super) fn bottom_bar_ui(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
         }
         let middle = (ui.max_rect().center().x - ui.cursor().left() - controls / 2.0).max(0.0);
         ui.add_space(middle);
-        for key in [command::Command::StepBack, command::Command::PlayOrPause, command::Command::StepForward]
-        {
+        for key in [
+            command::MenuCommand::StepBack,
+            command::MenuCommand::PlayOrPause,
+            command::MenuCommand::StepForward,
+        ] {
             let pressed = match key {
-                command::Command::PlayOrPause => top_bar::play_button(ui, state),
+                command::MenuCommand::PlayOrPause => top_bar::play_button(ui, state),
                 key => top_bar::command_icon_button(ui, key),
             };
             if pressed.clicked() {
-                actions.push(UiAction::Window(key));
+                actions.push(Action::Menu(key));
             }
         }
         if alone {

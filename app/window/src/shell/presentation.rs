@@ -1,7 +1,7 @@
 //! The layouts without side panels: a run embedded in an article, and presentation mode.
 
-use actions::command::Command;
-use actions::{LectureAction, UiAction, WindowLayoutMode};
+use actions::command::MenuCommand;
+use actions::{Action, LectureAction, WindowLayoutMode};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::timeline;
 use drawing::widgets;
@@ -28,7 +28,7 @@ const TIMELINE_HEIGHT_FRACTION_RANGE: [f32; 2] = [0.42, 0.55];
 impl App {
     /// Shows the layout for an embedded run or a presentation: the cluster diagram, a bottom bar and, if enabled, the lab's own
     /// view and the timeline. A lesson's scene takes the place of all but the bar.
-    pub(super) fn embedded_or_presentation_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    pub(super) fn embedded_or_presentation_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let bar = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(14, 0));
         let presents = self.state.stage == WindowLayoutMode::Presentation;
         Panel::bottom("stage").exact_size(BOTTOM_BAR_HEIGHT).frame(bar).show(ui, |ui| {
@@ -85,19 +85,19 @@ impl App {
     }
 
     /// Shows the bottom bar of an embedded run: playback controls, the verdict and a link to the full view.
-    fn embedded_playback_bar_ui(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn embedded_playback_bar_ui(&self, ui: &mut Ui, actions: &mut Vec<Action>) {
         top_bar::show_playback_controls(ui, &self.state, actions);
         ui.add_space(spacing::STANDARD_GAP);
         top_bar::show_clock(ui, &self.state, actions);
         if self.state.next_lecture_stop().is_some() {
             ui.add_space(spacing::STANDARD_GAP);
             if widgets::Button::primary("Next").tooltip("Continue to the next caption").show(ui).clicked() {
-                actions.push(UiAction::Lecture(LectureAction::PlayToNextPausePoint));
+                actions.push(Action::Lecture(LectureAction::PlayToNextPausePoint));
             }
         }
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             if widgets::text_link(ui, "Open full view").on_hover_text("Show all panels").clicked() {
-                actions.push(UiAction::Stage(WindowLayoutMode::AllPanels));
+                actions.push(Action::SetLayout(WindowLayoutMode::AllPanels));
             }
             let wide = ui.available_width() > 190.0;
             top_bar::show_verdict_badge(ui, &self.state, wide, actions);
@@ -137,8 +137,8 @@ impl App {
         const PRESENTER_FORWARD_KEYS: [Key; 4] = [Key::PageDown, Key::ArrowRight, Key::Space, Key::Enter];
         const PREVIOUS_LECTURE_STOP_KEYS: [Key; 2] = [Key::PageUp, Key::ArrowLeft];
         let stage = self.state.stage;
-        let is_covered = self.state.page.is_some()
-            || self.state.home.is_some()
+        let is_covered = self.state.overlay.is_some()
+            || self.state.page.is_some()
             || self.panel_states.command_palette.is_open();
         if stage == WindowLayoutMode::AllPanels || is_covered || context.text_edit_focused() {
             return;
@@ -152,18 +152,18 @@ impl App {
             context.input_mut(|input| keys.iter().any(|key| input.consume_key(Modifiers::NONE, *key)))
         };
         for (keys, action, event) in [
-            (&PRESENTER_FORWARD_KEYS[..], LectureAction::PlayToNextPausePoint, Command::NextKeyEvent),
+            (&PRESENTER_FORWARD_KEYS[..], LectureAction::PlayToNextPausePoint, MenuCommand::NextKeyEvent),
             (
                 &PREVIOUS_LECTURE_STOP_KEYS[..],
                 LectureAction::GoToPreviousPausePoint,
-                Command::PreviousKeyEvent,
+                MenuCommand::PreviousKeyEvent,
             ),
         ] {
             if pressed(keys) {
                 self.state.apply_action(if has_stops {
-                    UiAction::Lecture(action)
+                    Action::Lecture(action)
                 } else {
-                    UiAction::Window(event)
+                    Action::Menu(event)
                 });
             }
         }

@@ -1,6 +1,6 @@
 //! Positions the card of the selected actor, link or message so that it covers as few actors as possible.
 
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use drawing::theme::spacing;
 use eframe::egui::{Area, CursorIcon, Frame, Id, Pos2, Rect, ScrollArea, Sense, Ui, Vec2, vec2};
 
@@ -36,7 +36,7 @@ impl App {
         ui: &Ui,
         cluster: Option<Rect>,
         stage: Rect,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let Self { state, panel_states, .. } = self;
         if !state.is_selection_card_shown() || panel_states.hides_spoilers || panel_states.is_card_docked {
@@ -50,7 +50,7 @@ impl App {
         let ends = match &state.selection {
             Selection::Link(from, to) => vec![*from, *to],
             Selection::Message(id) => {
-                view.flights.iter().filter(|it| it.id == *id).flat_map(|it| [it.from, it.to]).collect()
+                view.in_flight.iter().filter(|it| it.id == *id).flat_map(|it| [it.from, it.to]).collect()
             }
             selection => selection.actors().to_vec(),
         };

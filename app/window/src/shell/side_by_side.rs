@@ -7,7 +7,7 @@ use run::Playback;
 use super::{App, fault_status_row_height, with_clipped_ui};
 use crate::panels::failures::comparison;
 use crate::shell::cluster_views;
-use actions::{Selection, UiAction, WindowLayoutMode};
+use actions::{Action, Selection, WindowLayoutMode};
 use drawing::canvas::menu::LabMenuEntries;
 use drawing::canvas::{self, Canvas};
 use state::State;
@@ -15,7 +15,7 @@ use state::State;
 impl App {
     /// Shows two runs side by side, each with its name, verdict, cluster and picture, and its lanes if those are open. On a narrow
     /// screen, only the clusters are shown, one above the other.
-    pub(super) fn side_by_side_ui(&mut self, ui: &mut Ui, area: Rect, actions: &mut Vec<UiAction>) {
+    pub(super) fn side_by_side_ui(&mut self, ui: &mut Ui, area: Rect, actions: &mut Vec<Action>) {
         let Self { state, panel_states, .. } = self;
         let Some(comparison) = &state.beside else { return };
         let narrow = area.width() < 560.0;
@@ -98,7 +98,7 @@ impl App {
         &mut self,
         ui: &mut Ui,
         area: Rect,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let Self { state, panel_states, .. } = self;
         let Some(comparison) = &state.beside else { return };
@@ -149,14 +149,14 @@ fn compared_run_header_ui(
 
 /// Removes the actions in `actions[start_index..]` that refer to an event, message, operation or violation by ID. They come from
 /// the second run of a comparison, whose IDs would mean something else in the main run.
-fn remove_actions_with_trace_ids(actions: &mut Vec<UiAction>, start_index: usize) {
-    let has_id = |action: &mut UiAction| {
+fn remove_actions_with_trace_ids(actions: &mut Vec<Action>, start_index: usize) {
+    let has_id = |action: &mut Action| {
         use Selection::{Event, Message, Operation, Violation};
         matches!(
             action,
-            UiAction::Select(Event(_) | Message(_) | Operation(_) | Violation(_))
-                | UiAction::ShowEvent(_)
-                | UiAction::OpenWhy(_)
+            Action::Select(Event(_) | Message(_) | Operation(_) | Violation(_))
+                | Action::ShowEvent(_)
+                | Action::OpenWhy(_)
         )
     };
     actions.extract_if(start_index.., has_id).for_each(drop);
@@ -168,7 +168,7 @@ fn compared_run_cluster_ui(
     canvas: &mut Canvas,
     state: &State,
     playback: &Playback,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let lab = playback.lab();
     let columns = match lab.arrangement(playback.parameters()) {

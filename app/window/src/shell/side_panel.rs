@@ -2,7 +2,7 @@
 
 use actions::command;
 use actions::icon::Icon;
-use actions::{InternalAction, SidePanelTab, UiAction, ViolationSearchAction};
+use actions::{Action, InternalAction, SidePanelTab, ViolationSearchAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets;
 use eframe::egui::{Align, Layout, ScrollArea, Ui, UiBuilder, vec2};
@@ -18,13 +18,13 @@ use crate::shell::cluster_views::{
 
 impl App {
     /// Shows the open panel, at most `max_width` points wide, below a button that closes it.
-    pub(super) fn side_panel_ui(&mut self, ui: &mut Ui, max_width: f32, actions: &mut Vec<UiAction>) {
+    pub(super) fn side_panel_ui(&mut self, ui: &mut Ui, max_width: f32, actions: &mut Vec<Action>) {
         ui.with_layout(Layout::right_to_left(Align::Min), |ui| self.close_button_ui(ui, actions));
         self.open_tab_ui(ui, max_width, actions);
     }
 
     /// Shows the open panel where it is short of height. Its buttons go beside it, and one of them expands it over the cluster.
-    pub(super) fn panel_below_cluster_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    pub(super) fn panel_below_cluster_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let whole = ui.available_rect_before_wrap();
         let (body, buttons) = whole.split_left_right_at_x(whole.right() - theme::control_height(ui));
         let buttons = &mut ui.new_child(UiBuilder::new().id_salt("buttons").max_rect(buttons));
@@ -44,25 +44,25 @@ impl App {
             actions,
         );
         // A replay would be hidden behind the panel.
-        if actions.iter().any(|it| matches!(it, UiAction::Search(ViolationSearchAction::PlayFoundRun))) {
+        if actions.iter().any(|it| matches!(it, Action::Search(ViolationSearchAction::PlayFoundRun))) {
             self.panel_states.is_panel_expanded = false;
         }
     }
 
-    fn close_button_ui(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn close_button_ui(&self, ui: &mut Ui, actions: &mut Vec<Action>) {
         if widgets::icon_button(ui, Icon::Close, "Close", "").clicked() {
             if self.state.playback.is_taking_moves() && self.state.shown_scene().is_some() {
                 return self.state.queued_actions.push(InternalAction::OpenBoard);
             }
             actions.push(if self.state.has_editor() {
-                UiAction::ShowTab(SidePanelTab::CodeEditor)
+                Action::ShowTab(SidePanelTab::CodeEditor)
             } else {
-                UiAction::Window(command::Command::ToggleInspector)
+                Action::Menu(command::MenuCommand::ToggleInspector)
             });
         }
     }
 
-    fn open_tab_ui(&mut self, ui: &mut Ui, max_width: f32, actions: &mut Vec<UiAction>) {
+    fn open_tab_ui(&mut self, ui: &mut Ui, max_width: f32, actions: &mut Vec<Action>) {
         let tab = self.state.saved.layout.tab;
         scrollable_tab_ui(ui, (tab, self.state.run_navigation_index()), |ui| {
             ui.set_max_width(ui.available_width().min(max_width));
@@ -70,7 +70,7 @@ impl App {
         });
     }
 
-    pub(super) fn side_panel_tab_ui(&mut self, ui: &mut Ui, tab: SidePanelTab, actions: &mut Vec<UiAction>) {
+    pub(super) fn side_panel_tab_ui(&mut self, ui: &mut Ui, tab: SidePanelTab, actions: &mut Vec<Action>) {
         let Self { state, panel_states, .. } = self;
         match tab {
             SidePanelTab::Verdict => verdict::show_verdict_panel(ui, state, actions),

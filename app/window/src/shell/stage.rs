@@ -1,6 +1,6 @@
 //! The middle of the desktop window: the cluster beside one picture, and the time bar below them.
 
-use actions::UiAction;
+use actions::Action;
 use actions::within::Within;
 use drawing::theme::{self, spacing};
 use eframe::egui::{Frame, Panel, Rect, Ui, vec2};
@@ -48,7 +48,7 @@ pub(super) fn paint_divider(ui: &Ui, cluster: Rect, picture: Rect) {
 impl App {
     /// Shows the cluster and the lab's picture or, during a comparison, the two runs. If `has_details` is set, the open panel,
     /// such as the inspector, takes the picture's place.
-    pub(super) fn stage_ui(&mut self, ui: &mut Ui, has_details: bool, actions: &mut Vec<UiAction>) {
+    pub(super) fn stage_ui(&mut self, ui: &mut Ui, has_details: bool, actions: &mut Vec<Action>) {
         let stage = ui.max_rect();
         if self.state.beside.is_some() {
             return self.side_by_side_ui(ui, stage, actions);
@@ -170,7 +170,7 @@ impl App {
         TimeBar { controls: has_controls.then_some(controls), time, has_lanes }
     }
 
-    pub(super) fn time_bar_ui(&mut self, ui: &mut Ui, bar: TimeBar, actions: &mut Vec<UiAction>) {
+    pub(super) fn time_bar_ui(&mut self, ui: &mut Ui, bar: TimeBar, actions: &mut Vec<Action>) {
         let Self { state, panel_states, .. } = self;
         if let Some(rect) = bar.controls {
             with_clipped_ui(ui, rect, "playback", |ui| time_controls::show(ui, state, actions));

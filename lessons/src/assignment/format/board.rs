@@ -28,7 +28,7 @@ pub(crate) fn read(spec: &mut BoardSpec, key: &str, value: &str, start: &Run) ->
             .lab()
             .check_in(&command, &start.parameters, &start.commands)
             .map_err(|error| error.to_string())?;
-        if !matches!(&command, sim::Command::Verb { who, .. } if who.actor().is_some()) {
+        if !matches!(&command, sim::Command::LabCommand { who, .. } if who.actor().is_some()) {
             return Err(format!("“{value}” is not one of the lab's requests, such as “put c1 list=milk”"));
         }
         spec.requests.push(command);

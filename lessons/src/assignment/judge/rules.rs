@@ -33,7 +33,7 @@ fn equivalent_fault_count(run: &Run, fault: &TimedCommand) -> u32 {
     | Command::Clock { who, .. }
     | Command::Disk { who, .. }
     | Command::Fire { who, .. }
-    | Command::Lie { who, .. }) = &fault.command
+    | Command::Byzantine { who, .. }) = &fault.command
     else {
         return 1;
     };
@@ -50,7 +50,7 @@ fn equivalent_fault_count(run: &Run, fault: &TimedCommand) -> u32 {
 
 fn is_fault(run: &Run, command: &Command, allowed_changes: &[String]) -> bool {
     match command {
-        Command::Redraw(_) => true,
+        Command::Reseed(_) => true,
         Command::Apart { by, .. } => *by > Span::ZERO,
         Command::Set { parameter, value } => {
             // A switch has several spellings: on, yes and true.

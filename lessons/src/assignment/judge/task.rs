@@ -94,7 +94,7 @@ impl Task {
         base.chaos = self.search_chaos;
 
         let is_request = |timed: &&TimedCommand| match &timed.command {
-            Command::Verb { who, .. } => who.actor().is_some_and(|actor| actor.is_client()),
+            Command::LabCommand { who, .. } => who.actor().is_some_and(|actor| actor.is_client()),
             _ => false,
         };
         let script = self.given_commands.as_ref().unwrap_or(&self.run.commands);

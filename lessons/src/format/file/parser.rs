@@ -614,7 +614,7 @@ impl LessonParser<'_> {
             }
             "exercise" => step.set_exercise(value.parse::<Spec>().map_err(|e| self.error(e))?),
             "meanwhile" => step.meanwhile = value.to_owned(),
-            "first" => step.first = self.parse_actions(value, true)?,
+            "first" => step.setup = self.parse_actions(value, true)?,
             "button" => step.button = value.to_owned(),
             "until" => {
                 (step.until, step.lines.until) = (Some(self.parse_condition(value)?), self.line_index + 1);

@@ -260,7 +260,7 @@ struct WeakConsistencyCheckJob {
 fn event_timestamps(imported: &ImportedHistory, history: &History) -> EventTimestampsByPosition {
     let mut clock: Vec<(u64, u64)> = Vec::with_capacity(history.operations().len() * 2);
     for (operation, origin) in
-        history.operations().iter().zip(&imported.origins).skip(imported.made_up as usize)
+        history.operations().iter().zip(&imported.origins).skip(imported.synthetic_operations as usize)
     {
         let events = [
             (Some(operation.invoked), origin.invoked_nanos()),
@@ -314,7 +314,7 @@ impl CheckJob for WeakConsistencyCheckJob {
         let examination = self.consistency_check.get_or_insert_with(|| {
             let setting = ConsistencyOptions {
                 times: event_timestamps(imported, history),
-                made_up: imported.made_up,
+                synthetic_operations: imported.synthetic_operations,
                 memory: self.request.memory,
                 bound: self.request.bound,
                 settle: self.request.settle,

@@ -44,7 +44,7 @@ pub(super) fn reads_cannot_reveal_lost_write(imported: &ImportedHistory) -> bool
     if imported.model != DataModelName::Set && !imported.model.is_register_like() {
         return false;
     }
-    let operations = history.operations().get(imported.made_up as usize..).unwrap_or_default();
+    let operations = history.operations().get(imported.synthetic_operations as usize..).unwrap_or_default();
     let writes = || operations.iter().filter(|operation| !is_read(operation));
     let acknowledged = writes()
         .filter(|operation| operation.outcome == Outcome::Ok)

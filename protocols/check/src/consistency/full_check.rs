@@ -144,7 +144,9 @@ impl ConsistencyCheck {
             };
             fallback.non_incremental_guarantees = live.extract_if(.., is_grown).collect();
             // A synthetic initial write would have to come first in every session's view.
-            if fallback.non_incremental_guarantees.contains(&Guarantee::Pram) && options.made_up == 0 {
+            if fallback.non_incremental_guarantees.contains(&Guarantee::Pram)
+                && options.synthetic_operations == 0
+            {
                 fallback.pram_search = Some(PramOrderSearch::new(history, options));
             }
         }

@@ -78,7 +78,7 @@ pub struct ConsistencyOptions {
     pub accounts: Option<Value>,
     /// The number of synthetic operations at the start of the history. No client made them: they are added when a history is
     /// imported, to set its initial values.
-    pub made_up: u32,
+    pub synthetic_operations: u32,
     /// The memory limit in bytes for the sequential consistency search, 1 GB by default. It also caps the memory that the other
     /// checkers use for vector clocks.
     pub memory: Option<u64>,

@@ -34,10 +34,11 @@ pub(super) fn normalize_history(
         normalized.has_guessed_append_visibility = has_duplicate_appends(history);
         normalized.history_if_changed = Some(unfolded.history);
     }
-    if options.made_up > 0 {
+    if options.synthetic_operations > 0 {
         let current = normalized.history_if_changed.as_ref().unwrap_or(history);
         normalized.history_if_changed =
-            without_synthetic_initial_writes(current, options.made_up).or(normalized.history_if_changed);
+            without_synthetic_initial_writes(current, options.synthetic_operations)
+                .or(normalized.history_if_changed);
     }
     normalized
 }
@@ -100,7 +101,7 @@ mod tests {
         history.record_completion(3, 1, Outcome::Ok, smallvec![]).unwrap();
         history.record_invocation(4, Invocation::new(2, 1, "delete", None, smallvec![])).unwrap();
         history.record_completion(5, 2, Outcome::Ok, smallvec![]).unwrap();
-        let setting = ConsistencyOptions { made_up: 1, ..ConsistencyOptions::default() };
+        let setting = ConsistencyOptions { synthetic_operations: 1, ..ConsistencyOptions::default() };
         let normalized = normalize_history(&history, DataModelName::Kv, &setting).history_if_changed.unwrap();
         let [swap, delete] = normalized.operations() else { panic!("two are left") };
         assert_eq!(swap.input.as_slice(), [Value::Nil, 6.into()]);

@@ -161,7 +161,7 @@ impl CounterexampleSearch {
         };
         let mut setting = self.consistency_options.clone();
         setting.times = setting.times.with_position_offset(shift);
-        setting.made_up = 0;
+        setting.synthetic_operations = 0;
         self.running_shrink_trial = Some(if self.guarantee == Guarantee::Sequential {
             ShrinkTrial::OrderSearch(
                 sequential::choose_sequential_consistency_search(self.model, &history, &setting),

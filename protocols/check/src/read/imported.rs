@@ -67,7 +67,7 @@ pub struct ImportedHistory {
     /// value 0`.
     pub notes: Vec<String>,
     /// The number of synthetic operations that were prepended to the history to set initial values. They are not in the file.
-    pub made_up: u32,
+    pub synthetic_operations: u32,
     /// Whether at least one event lacks a `:process` field. Each such operation is treated as having a process of its own.
     pub nameless: bool,
     /// The consistency guarantees that the file says its history should satisfy. Other guarantees are still checked, but the
@@ -124,7 +124,7 @@ impl ImportedHistory {
             marks: Vec::new(),
             messages: Vec::new(),
             notes: Vec::new(),
-            made_up: 0,
+            synthetic_operations: 0,
             nameless: false,
             asked: Vec::new(),
             time_goes_back_at: None,

@@ -194,7 +194,7 @@ fn prepend_writes(
     let history = History::from_operations(operations)
         .map_err(|wrong| ReadError::for_whole_file(ReadErrorCause::BadDocument(wrong.to_string())))?;
     imported.subject = HistoryContents::Objects(history);
-    imported.made_up = count as u32;
+    imported.synthetic_operations = count as u32;
     imported.origins.splice(0..0, std::iter::repeat_n(OperationFileMetadata::new(0, None, None), count));
     imported.marks.iter_mut().for_each(|mark| mark.position += shift);
     imported.lanes.push(Arc::from("initially"));

@@ -50,7 +50,7 @@ fn external_order_holds_while_two_clocks_drift_apart_for_long() {
     let set = ["load=off", "doubt_rate=20000", "give_up=2m"];
     let run = played(3, Span::secs(1_260), &set, &[APART, &posts[..]].concat());
     assert_eq!(violated(&run), BTreeSet::new());
-    let operations = &run.trace.story.operations;
+    let operations = &run.trace.timeline.operations;
     let answered: Vec<_> = operations.iter().filter_map(|operation| operation.completed).collect();
     // n2's uncertainty is ±24 s, so its commit wait is twice that.
     assert!(answered.len() == 2 && answered[1] > Time::millis(1_240_000), "{answered:?}");
@@ -58,7 +58,7 @@ fn external_order_holds_while_two_clocks_drift_apart_for_long() {
     for seed in 0..pick_by_test_depth(1, 6) {
         let run = played(seed, Span::secs(1_200), &["doubt_rate=20000", "think=4s"], APART);
         assert_eq!(violated(&run), BTreeSet::new(), "seed {seed}");
-        assert!(run.trace.story.operations.len() > 500);
+        assert!(run.trace.timeline.operations.len() > 500);
     }
 }
 
@@ -90,7 +90,7 @@ fn first_and_second(set: &[&str]) -> (Value, BTreeSet<&'static str>) {
         "3s read c1 from n2",
     ];
     let run = played(1, Span::secs(4), &[&["load=off"], set].concat(), &commands);
-    let last = run.trace.story.operations.last().unwrap().output[0].clone();
+    let last = run.trace.timeline.operations.last().unwrap().output[0].clone();
     (last, violated(&run))
 }
 

@@ -39,7 +39,7 @@ fn signed_tokens_tolerate_clients_that_forge_them() {
             );
             let honest =
                 |o: &&sim::trace::timeline_data::OperationRecord| o.client == sim::ActorId::client(3);
-            let operations = run.trace.story.operations.iter().filter(honest);
+            let operations = run.trace.timeline.operations.iter().filter(honest);
             operations.filter(|o| o.outcome == sim::trace::timeline_data::OperationOutcome::Ok).count()
         });
         runs.sum::<usize>()

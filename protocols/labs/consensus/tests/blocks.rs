@@ -99,5 +99,5 @@ fn a_sale_that_no_majority_of_witnesses_backs_is_unpaid() {
 fn one_log_is_not_guaranteed_against_an_operator_that_lies() {
     let claims = LAB.claims(&parameters_with_overrides(&LAB, &["ledger=log"]));
     let one_log = claims.iter().find(|claim| claim.guarantee == "one-log").unwrap();
-    assert!(!one_log.stands.contains(&sim::lab::FaultClass::Lies { limit: 1 }));
+    assert!(!one_log.tolerates.contains(&sim::lab::FaultClass::Lies { limit: 1 }));
 }

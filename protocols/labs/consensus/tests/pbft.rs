@@ -19,14 +19,14 @@ tests::conformance!(LAB);
 fn stalled(played: &FinishedRun, heal: Time) -> bool {
     let claims = LAB.claims(played.simulation.parameters());
     let within = claims.iter().find_map(|claim| claim.within).unwrap();
-    let operations = &played.trace.story.operations;
+    let operations = &played.trace.timeline.operations;
     let clients: BTreeSet<ActorId> = operations.iter().map(|operation| operation.client).collect();
     clients.into_iter().any(|client| longest_outage(played, client, heal) > within)
 }
 
 /// The longest period after `from` in which `client` received no response.
 fn longest_outage(played: &FinishedRun, client: ActorId, from: Time) -> Span {
-    let operations = played.trace.story.operations.iter().filter(|o| o.client == client);
+    let operations = played.trace.timeline.operations.iter().filter(|o| o.client == client);
     let answered =
         operations.filter(|o| matches!(o.outcome, OperationOutcome::Ok | OperationOutcome::Failed));
     let mut times: Vec<Time> = answered.filter_map(|o| o.completed).filter(|at| *at > from).collect();
@@ -154,7 +154,7 @@ fn a_direct_read_tells_two_writes_of_the_same_value_apart() {
     ];
     let played = run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, END, &set, &commands));
     assert_eq!(played.main_guarantee_verdict(), "linearizable");
-    assert_eq!(played.trace.story.operations.len(), 5);
+    assert_eq!(played.trace.timeline.operations.len(), 5);
 }
 
 /// Runs with tags and with real signatures have identical events, so the results of sweeps with tags also hold for signatures.
@@ -183,7 +183,7 @@ fn long_signatures_need_timers_that_fit_the_link() {
         let set = [signed, more].concat();
         let played =
             run_to_end(&LAB, build_run_setup(&LAB, seed, ChaosLevel::None, END, &set, &["5s crash n1"]));
-        let answers = played.trace.story.operations.iter().filter(|o| o.outcome == OperationOutcome::Ok);
+        let answers = played.trace.timeline.operations.iter().filter(|o| o.outcome == OperationOutcome::Ok);
         answers.filter_map(|answer| answer.completed).max().unwrap()
     };
     let small = "timers_for_small_messages=on";

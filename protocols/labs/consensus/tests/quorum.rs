@@ -17,7 +17,7 @@ fn played(seed: u64, set: &[&str], commands: &[&str]) -> FinishedRun {
 
 /// The longest period after `from`, in seconds, in which no client request succeeded.
 fn longest_outage(played: &FinishedRun, from: Time) -> f64 {
-    let answered = played.trace.story.operations.iter().filter(|o| o.outcome == OperationOutcome::Ok);
+    let answered = played.trace.timeline.operations.iter().filter(|o| o.outcome == OperationOutcome::Ok);
     let mut times: Vec<Time> = answered.filter_map(|o| o.completed).filter(|at| *at > from).collect();
     times.sort();
     let ends = times.iter().copied().chain([END]);

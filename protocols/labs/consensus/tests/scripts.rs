@@ -115,7 +115,7 @@ fn raft_command(script: &mut ScriptRunner, words: &[&str]) -> bool {
 /// Prints each log. `2@1` is index 2 from term 1, followed by `·` if known to be committed or `~` if not yet durable.
 fn print_logs(script: &mut ScriptRunner) {
     let view = script.view();
-    for row in view.strips[0].rows() {
+    for row in view.state_panels[0].rows() {
         let cells = row.cells.iter().map(|cell| {
             let mark = match cell.state {
                 LogCellState::Applied | LogCellState::Committed => "·",
@@ -135,7 +135,7 @@ fn print_logs(script: &mut ScriptRunner) {
 /// Prints each log's last index and term.
 fn print_lengths(script: &mut ScriptRunner) {
     let view = script.view();
-    for row in view.strips[0].rows() {
+    for row in view.state_panels[0].rows() {
         let last = row
             .cells
             .last()
@@ -160,7 +160,7 @@ fn print_leaders(script: &mut ScriptRunner) {
 
 /// Prints the number of messages between nodes since the previous call.
 fn print_message_count(script: &mut ScriptRunner) {
-    let all = script.trace().story.arrows.iter();
+    let all = script.trace().timeline.arrows.iter();
     let number = all.filter(|arrow| arrow.from.is_node() && arrow.to.is_node()).count();
     let before = std::mem::replace(&mut script.custom_command_scratch_counter, number);
     script.print_line("sent", &format!("{} messages", number - before));
@@ -179,7 +179,7 @@ fn pbft_command(script: &mut ScriptRunner, words: &[&str]) -> bool {
 
 fn print_slots(script: &mut ScriptRunner) {
     let view = script.view();
-    for row in view.strips[0].rows() {
+    for row in view.state_panels[0].rows() {
         let cells = row.cells.iter().map(|cell| {
             let mark = match cell.state {
                 LogCellState::Written => "~",
@@ -197,7 +197,7 @@ fn print_slots(script: &mut ScriptRunner) {
 
 fn print_votes(script: &mut ScriptRunner) {
     let view = script.view();
-    let StatePanelBody::Table(table) = &view.strips[1].body else { panic!("not a table") };
+    let StatePanelBody::Table(table) = &view.state_panels[1].body else { panic!("not a table") };
     for row in &table.rows {
         let entries = table.columns.iter().zip(&row.entries).filter(|(_, entry)| !entry.text.is_empty());
         let entries = entries.map(|(column, entry)| {

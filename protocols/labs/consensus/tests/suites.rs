@@ -71,7 +71,8 @@ impl Scenario {
         assert!(played.violations().is_empty(), "seed {seed}: {:?}", played.violations());
         assert_eq!(played.main_guarantee_verdict(), "linearizable", "seed {seed}");
         assert!(played.simulation.scan().is_empty(), "seed {seed}");
-        let ok = played.trace.story.operations.iter().filter(|o| o.outcome == OperationOutcome::Ok).count();
+        let ok =
+            played.trace.timeline.operations.iter().filter(|o| o.outcome == OperationOutcome::Ok).count();
         assert!(ok >= min_acknowledged, "seed {seed}: only {ok} requests were told ok");
     }
 }

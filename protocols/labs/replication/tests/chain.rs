@@ -133,7 +133,7 @@ fn a_long_backlog_is_not_resent_at_every_heartbeat() {
             puts.iter().map(String::as_str).chain(faults).chain(more.iter().copied()).collect();
         scripted(&LAB, 5, "nodes=2 give_up=10ms", &commands)
     };
-    let flights = run(&[]).simulation.view().flights;
+    let flights = run(&[]).simulation.view().in_flight;
     let resent: Vec<&str> = flights.iter().filter(|it| it.kind == "updates").map(|it| &*it.label).collect();
     assert!(!resent.is_empty() && resent.iter().all(|label| *label == "v249"), "{resent:?}");
     let taken = facts(&run(&["4.2s restart n2", "4.3s release"]), "takes");

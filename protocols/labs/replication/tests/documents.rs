@@ -42,7 +42,7 @@ fn a_retried_add_succeeds_even_if_it_filled_the_list() {
     let run =
         run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(6_000), &set, &commands));
     let outcomes: Vec<OperationOutcome> =
-        run.trace.story.operations[398..].iter().map(|it| it.outcome).collect();
+        run.trace.timeline.operations[398..].iter().map(|it| it.outcome).collect();
     assert_eq!(outcomes, [OperationOutcome::Ok, OperationOutcome::Ok, OperationOutcome::Failed]);
     assert!(run.trace.facts.iter().any(|fact| fact.name == "recognised"));
 }

@@ -95,7 +95,7 @@ fn a_majority_makes_progress_with_a_sloppy_quorum() {
         let mut last = Time::millis(2_000);
         let answers = played
             .trace
-            .story
+            .timeline
             .operations
             .iter()
             .filter(|o| o.outcome == sim::trace::timeline_data::OperationOutcome::Ok);

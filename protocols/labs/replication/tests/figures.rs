@@ -24,7 +24,8 @@ fn point(set: &[&str], measure: &str, seeds: u64, length: Time) -> f64 {
 #[test]
 fn reads_are_as_fresh_as_the_model_and_the_paper_say() {
     let figure = LAB.figures().iter().find(|figure| figure.id == "freshness").unwrap();
-    let FigureReproductionMethod::Along { values, measure, settings, seeds, length, .. } = figure.ours else {
+    let FigureReproductionMethod::Along { values, measure, settings, seeds, length, .. } = figure.simulated
+    else {
         panic!()
     };
     for (setting, quorum) in settings.iter().zip([(1, 1), (1, 2), (2, 1), (2, 2)]) {
@@ -56,7 +57,7 @@ fn reads_are_as_fresh_as_the_model_and_the_paper_say() {
 #[test]
 fn probes_find_stale_reads_unless_the_quorums_overlap() {
     let figure = LAB.figures().iter().find(|figure| figure.id == "freshness").unwrap();
-    let FigureReproductionMethod::Along { measure, settings, .. } = figure.ours else { panic!() };
+    let FigureReproductionMethod::Along { measure, settings, .. } = figure.simulated else { panic!() };
     let fresh =
         |curve: usize| point(&[settings[curve].set, &["lag=0ms"]].concat(), measure, 1, Time::millis(500));
     let (disjoint, overlapping) = (fresh(0), fresh(3));

@@ -101,7 +101,7 @@ fn without_fsync_records_survive_one_power_failure_but_not_three() {
     let all = ["n1", "n2", "n3"];
     assert_eq!([run("record", &all), run("checkpoint", &all[..1]), run("checkpoint", &all)], [0.0, 0.0, 1.0]);
     let claims = LAB.claims(&parameters_with_overrides(&LAB, &["fsync=checkpoint"]));
-    assert!(!claims[0].stands.contains(&FaultClass::Crash));
+    assert!(!claims[0].tolerates.contains(&FaultClass::Crash));
     assert_guarantees_hold_under_chaos(&LAB, 40, &["fsync=checkpoint"]);
 }
 

@@ -48,7 +48,7 @@ fn the_lab_begins_with_its_regions() {
     let took = |commands: &[&str]| {
         let run =
             run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(9_000), &set, commands));
-        let first = run.trace.story.operations.first().cloned().unwrap();
+        let first = run.trace.timeline.operations.first().cloned().unwrap();
         first.completed.map(|at| at.since(first.invoked).0 / 1_000_000)
     };
     let far = took(&["1s put c2 list=milk"]).unwrap();
@@ -65,7 +65,7 @@ fn a_client_who_cannot_reach_one_cloud_asks_the_other() {
         &LAB,
         build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(6_000), &["load=off"], &commands),
     );
-    let told = run.trace.story.operations.iter().map(|it| it.output.first().map(ToString::to_string));
+    let told = run.trace.timeline.operations.iter().map(|it| it.output.first().map(ToString::to_string));
     assert_eq!(told.collect::<Vec<_>>(), [None, Some("milk".to_owned())]);
     assert!(
         run.trace
@@ -87,7 +87,7 @@ fn a_connected_majority_keeps_accepting_writes() {
                 &LAB,
                 build_run_setup(&LAB, seed, ChaosLevel::None, Time::millis(40_000), &set, commands),
             );
-            let of_west = run.trace.story.operations.iter().filter(|it| it.client.number() == 2);
+            let of_west = run.trace.timeline.operations.iter().filter(|it| it.client.number() == 2);
             let late: Vec<_> = of_west.filter(|it| it.invoked > Time::millis(16_000)).collect();
             let is_quick =
                 |it: &&OperationRecord| it.completed.is_none_or(|at| at.since(it.invoked) < Span::secs(2));
@@ -105,7 +105,7 @@ fn a_client_in_europe_sends_eu_only_rows_only_to_europe() {
     );
     let asked = run.trace.facts.iter().filter(|fact| matches!(fact.name, "asked" | "retried"));
     assert_eq!(asked.map(|fact| fact.values[1].to_string()).collect::<Vec<_>>(), ["n5", "n6"]);
-    assert_eq!(run.trace.story.operations[0].outcome, OperationOutcome::Ok);
+    assert_eq!(run.trace.timeline.operations[0].outcome, OperationOutcome::Ok);
 }
 
 /// Follower reads may be stale, so the clients' history alone cannot reveal a lost write.

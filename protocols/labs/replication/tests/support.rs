@@ -23,12 +23,12 @@ pub fn measure(played: &FinishedRun, id: &str) -> f64 {
 }
 
 pub fn outcomes(played: &FinishedRun) -> Vec<OperationOutcome> {
-    played.trace.story.operations.iter().map(|operation| operation.outcome).collect()
+    played.trace.timeline.operations.iter().map(|operation| operation.outcome).collect()
 }
 
 /// Returns the first value that the last operation returned.
 pub fn last_output(played: &FinishedRun) -> Option<String> {
-    played.trace.story.operations.last()?.output.first().map(ToString::to_string)
+    played.trace.timeline.operations.last()?.output.first().map(ToString::to_string)
 }
 
 /// Returns the sentences of all facts with this name.

@@ -18,7 +18,7 @@ fn run(seed: u64, seconds: u64, set: &[&str], commands: &[&str]) -> FinishedRun 
 
 fn answers(played: &FinishedRun) -> Vec<(OperationOutcome, String)> {
     let told = |output: Option<&Value>| output.map_or_else(String::new, ToString::to_string);
-    let operations = played.trace.story.operations.iter();
+    let operations = played.trace.timeline.operations.iter();
     operations.map(|operation| (operation.outcome, told(operation.output.first()))).collect()
 }
 

@@ -38,7 +38,8 @@ impl<'a> ChartTimeWindow<'a> {
     /// Returns the periods in this window during which a command had slowed a node down, as `(start, end, node)`.
     pub fn slowdowns(&self) -> Vec<(Time, Time, ActorId)> {
         let past = &self.trace_so_far;
-        let commands = past.trace().story.marks.iter().take_while(|mark| mark.event < past.next_event_id());
+        let commands =
+            past.trace().timeline.marks.iter().take_while(|mark| mark.event < past.next_event_id());
         let mut periods: Vec<(Time, Time, ActorId)> = Vec::new();
         for mark in commands.filter(|mark| matches!(&*mark.word, "slow" | "heal")) {
             let (nodes, slowed_until) = match mark.command() {

@@ -88,7 +88,7 @@ fn one_order(set: &[&str], commands: &[&str]) -> FinishedRun {
 fn result(played: &FinishedRun) -> (OperationOutcome, usize, usize, Vec<&'static str>) {
     let count = |name| played.trace.facts.iter().filter(|fact| fact.name == name).count();
     let broken = played.violations().into_iter().map(|(name, _)| name).collect();
-    (played.trace.story.operations[0].outcome, count("pays"), count("mails"), broken)
+    (played.trace.timeline.operations[0].outcome, count("pays"), count("mails"), broken)
 }
 
 /// Crashes whichever worker has the mail step, three times in a row.
@@ -142,7 +142,7 @@ fn open_jobs_do_not_pile_up_while_a_tool_is_down() {
         build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(3_000), &set, &["1ms crash n5"]),
     );
     let jobs = played.trace.facts.iter().filter(|fact| fact.name == "begins").count();
-    assert!(played.trace.story.operations.len() > 200);
+    assert!(played.trace.timeline.operations.len() > 200);
     assert_eq!(jobs, 100);
 }
 

@@ -16,7 +16,7 @@ fn run(seconds: u64, set: &[&str], commands: &[&str]) -> FinishedRun {
 fn success_rate(played: &FinishedRun, from: u64, to: u64) -> usize {
     let begun =
         |o: &&sim::trace::timeline_data::OperationRecord| (from..to).contains(&(o.invoked.0 / 1_000_000_000));
-    let operations = &played.trace.story.operations;
+    let operations = &played.trace.timeline.operations;
     let (ok, all) = operations
         .iter()
         .filter(begun)
@@ -148,7 +148,7 @@ fn serving_expired_requests_delays_recovery() {
 fn the_views_show_queued_requests() {
     let played = run(6, &[], &["5s slow n2 50x for 1s", "5s slow n3 50x for 1s"]);
     let view = played.simulation.view();
-    assert_eq!(view.strips.len(), 3);
+    assert_eq!(view.state_panels.len(), 3);
     let badges: Vec<&str> = view.actors.iter().map(|actor| actor.badge.as_str()).collect();
     assert!(badges.iter().any(|badge| badge.ends_with("waiting")), "{badges:?}");
     assert!(LAB.plots().len() == 3);

@@ -16,7 +16,7 @@ const END: Time = Time::millis(30_000);
 /// The longest period after `from` in which no request succeeded.
 fn outage(played: &FinishedRun, from: Time) -> Span {
     let answered =
-        played.trace.story.operations.iter().filter(|operation| operation.outcome == OperationOutcome::Ok);
+        played.trace.timeline.operations.iter().filter(|operation| operation.outcome == OperationOutcome::Ok);
     let mut times: Vec<Time> = answered.filter_map(|operation| operation.completed).collect();
     times.retain(|at| *at > from);
     times.extend([from, END]);

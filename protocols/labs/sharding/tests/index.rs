@@ -60,7 +60,7 @@ fn a_server_paused_past_its_lease_rejects_requests() {
     let served = |set: &[&str]| {
         let commands = ["1s cut n5 | n2 n3 n4", "3.97s pause n5 for 400ms", "3.975s get c1"];
         let played = play_without_chaos(1, &[&["storage=1", "requests=off"], set].concat(), &commands);
-        (played.trace.story.operations[0].outcome == OperationOutcome::Ok, broken(&played))
+        (played.trace.timeline.operations[0].outcome == OperationOutcome::Ok, broken(&played))
     };
     assert_eq!(served(&[]), (false, vec![]));
     assert_eq!(served(&["timer_trusted=on"]), (true, vec!["who serves knows what it belongs to"]));

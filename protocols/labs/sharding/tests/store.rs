@@ -50,7 +50,7 @@ fn extreme_settings_break_nothing_and_can_be_displayed() {
                 (vec![], "linearizable"),
                 "{set:?}"
             );
-            assert!(!played.simulation.view().strips.is_empty(), "{set:?}");
+            assert!(!played.simulation.view().state_panels.is_empty(), "{set:?}");
         }
     }
 }

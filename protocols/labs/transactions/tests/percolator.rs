@@ -99,7 +99,7 @@ fn accounts_stay_short_when_clients_get_no_responses() {
         ),
     );
     let of_ann = |it: &&OperationRecord| it.label.split(' ').any(|word| word == "ann");
-    let all = &run.trace.story.operations;
+    let all = &run.trace.timeline.operations;
     assert!(all.len() > 1_000 && all.iter().all(|it| it.outcome != OperationOutcome::Ok));
     assert!(all.iter().filter(of_ann).count() < 150);
 }
@@ -127,7 +127,7 @@ fn changing_the_commit_mode_loses_no_response() {
             let settings = [&even[..], &[&*pace]].concat();
             let setup = build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(9_000), &settings, &commands);
             let outcomes: Vec<_> =
-                run_to_end(&LAB, setup).trace.story.operations.iter().map(|it| it.outcome).collect();
+                run_to_end(&LAB, setup).trace.timeline.operations.iter().map(|it| it.outcome).collect();
             assert_eq!(outcomes, [OperationOutcome::Ok], "{first}, and {then} from {at} ms on");
         }
     }

@@ -85,7 +85,7 @@ fn heartbeats_to_a_crashed_replica_stop_carrying_the_log() {
         build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(4_000), BUSY, &["100ms crash n3"]),
     );
     // A message is routine only if it has no records. There are 20 heartbeats in the last second.
-    let late = played.trace.story.arrows.iter().filter(|arrow| arrow.sent > Time::millis(3_000));
+    let late = played.trace.timeline.arrows.iter().filter(|arrow| arrow.sent > Time::millis(3_000));
     assert!(late.filter(|arrow| arrow.to == ActorId::node(3) && arrow.routine).count() >= 19);
 }
 

@@ -120,7 +120,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let mut claims = Vec::from_iter(consistency.map(|name| GuaranteeClaim::always(name, &faults)));
     // Claim eventual guarantees only if the settings give the nodes time to converge.
     let is_due = |invariant: &&Invariant| {
-        settings.is_convergence_time_sufficient() || !Invariant::ONCE_MENDED.contains(&invariant.name())
+        settings.is_convergence_time_sufficient() || !Invariant::AFTER_HEALING.contains(&invariant.name())
     };
     // Maelstrom lets any request fail, and its clients fall silent before the run ends.
     let must_serve =

@@ -66,7 +66,7 @@ fn each_is_short_and_does_real_work() {
         let played = play(algorithm, &[], &[]);
         assert!(played.violations().is_empty(), "{id}: {:?}", played.violations());
         assert_eq!(algorithm.setting_warnings(played.simulation.parameters()), [""; 0], "{id}");
-        let story = &played.trace.story;
+        let story = &played.trace.timeline;
         let successes = story.operations.iter().filter(|it| it.outcome == OperationOutcome::Ok).count();
         assert!(successes >= 3, "{id}: a default run needs 3 successful requests, but has {successes}");
         assert!(
@@ -170,7 +170,8 @@ fn assumptions_are_enforced_until_they_are_switched_off() {
         let algorithm = bully_with(&format!("assume: {assumption}")).unwrap();
         for (switch, is_enforced) in [("assumptions=on", true), ("assumptions=off", false)] {
             let played = play(algorithm, &["load=off", switch], &commands);
-            let refused: Vec<bool> = played.trace.story.marks.iter().map(|mark| mark.nothing_to_do).collect();
+            let refused: Vec<bool> =
+                played.trace.timeline.marks.iter().map(|mark| mark.nothing_to_do).collect();
             assert_eq!(refused, [false, is_enforced], "{assumption}");
             let claims = algorithm.claims(played.simulation.parameters());
             assert_eq!(claims.iter().any(|claim| claim.guarantee == "single-leader"), is_enforced);

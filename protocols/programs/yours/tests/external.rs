@@ -143,7 +143,7 @@ fn violation(run: &FinishedRun) -> String {
 }
 
 fn success_count(run: &FinishedRun) -> usize {
-    run.trace.story.operations.iter().filter(|operation| operation.outcome == OperationOutcome::Ok).count()
+    run.trace.timeline.operations.iter().filter(|operation| operation.outcome == OperationOutcome::Ok).count()
 }
 
 const RESTART: &[&str] = &["3s crash n1", "4s restart n1"];
@@ -269,5 +269,5 @@ fn with_a_time_limit_clients_keep_their_rate_and_then_stop() {
     assert_eq!(violation(&run), "");
     assert!((900..1_100).contains(&success_count(&run)), "{}", success_count(&run));
     let period = Time::millis(1_000)..Time::millis(3_000);
-    assert!(run.trace.story.operations.iter().all(|operation| period.contains(&operation.invoked)));
+    assert!(run.trace.timeline.operations.iter().all(|operation| period.contains(&operation.invoked)));
 }

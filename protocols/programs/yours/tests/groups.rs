@@ -189,7 +189,7 @@ fn commands_select_the_members_of_a_group() {
     );
 
     let early = finish(&run_in(&LAB, PROGRAM, STRICT, &["1ms crash @left.followers"]));
-    assert_eq!(&*early.trace.story.marks[0].why, "left had no leader at that time");
+    assert_eq!(&*early.trace.timeline.marks[0].why, "left had no leader at that time");
     let run = run_in(&LAB, PROGRAM, STRICT, &[]);
     for (command, expected) in [
         ("crash @rigth.leader", "this lab has left, right"),

@@ -100,7 +100,7 @@ fn violated(run: &Run) -> Vec<&'static str> {
 fn a_correct_store_is_linearizable_whatever_its_administrators_ask() {
     let mut run = run_of(LISTS, WORKLOAD, STORE, &[], &[]);
     let played = play(&run);
-    let successes = played.trace.story.operations.iter().filter(|it| it.outcome == OperationOutcome::Ok);
+    let successes = played.trace.timeline.operations.iter().filter(|it| it.outcome == OperationOutcome::Ok);
     assert_eq!(BTreeSet::from_iter(successes.map(|it| it.function)), ["append", "get", "move"].into());
     assert_eq!(played.main_guarantee_verdict(), "linearizable");
     let exported = run::format::history::to_json_lines(&played.trace, "kv").unwrap();
@@ -140,7 +140,7 @@ fn many_appends_of_unknown_outcome_leave_the_history_decidable() {
         run.end = Time::millis(7_000);
         let played = play(&run);
         let unknown =
-            played.trace.story.operations.iter().filter(|it| it.outcome == OperationOutcome::Unknown);
+            played.trace.timeline.operations.iter().filter(|it| it.outcome == OperationOutcome::Unknown);
         assert!(unknown.filter(|it| it.function == "append").count() > 30);
         assert_eq!(played.main_guarantee_verdict(), verdict);
     }

@@ -135,5 +135,5 @@ fn a_broadcast_is_never_called_an_addition() {
     execution.poll_run_ended(u64::MAX);
     let trace = execution.trace();
     assert!(trace.facts.iter().any(|it| it.sentence.contains("“broadcast 7” times out")));
-    assert_eq!(sim::Lab::by_hand(&LAB, &trace.story.operations[0]).as_deref(), Some("broadcast c1 7"));
+    assert_eq!(sim::Lab::by_hand(&LAB, &trace.timeline.operations[0]).as_deref(), Some("broadcast c1 7"));
 }

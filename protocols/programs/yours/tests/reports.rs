@@ -157,7 +157,7 @@ fn a_reported_raft_has_roles_logs_and_comparisons() {
     let played = play(&scripted(&lines, &[]));
     let view = played.simulation.view();
     assert_eq!(
-        (view.actors[0].stale, view.actors[1].stale, view.strips[0].rows()[1].first),
+        (view.actors[0].stale, view.actors[1].stale, view.state_panels[0].rows()[1].first),
         (true, false, 2)
     );
     assert_eq!(
@@ -330,7 +330,10 @@ fn a_label_names_the_fields_that_matter() {
         ),
     ] {
         let view = play(&scripted(&[(1, 1_998, &format!("send {body}"))], &[])).simulation.view();
-        assert_eq!(view.flights.iter().find(|it| it.from.is_node() && it.to.is_node()).unwrap().label, label);
+        assert_eq!(
+            view.in_flight.iter().find(|it| it.from.is_node() && it.to.is_node()).unwrap().label,
+            label
+        );
     }
 }
 

@@ -31,7 +31,7 @@ fn a_service_stays_reachable_when_the_nodes_are_partitioned() {
     let played = run(IDS, 3, &["workload=unique-ids"], &["1ms partition n1 | n2 | n3", "1s crash n3"]);
     assert_eq!(violation(&played), "");
     let late =
-        played.trace.story.operations.iter().filter(|operation| operation.invoked > Time::millis(1_000));
+        played.trace.timeline.operations.iter().filter(|operation| operation.invoked > Time::millis(1_000));
     assert!(
         late.filter(|operation| operation.outcome == sim::trace::timeline_data::OperationOutcome::Ok).count()
             > 5
@@ -184,7 +184,7 @@ fn a_request_can_be_selected_by_its_type_or_by_its_operation() {
     let is_delivered = |kind: &str| {
         let commands = [&format!("1ms drop next 1 c1->n1 {kind}"), "10ms broadcast c1 7", "3s redraw 1"];
         let played = run(code, 2, &["workload=broadcast", "load=off"], &commands);
-        played.trace.story.operations[0].outcome == sim::trace::timeline_data::OperationOutcome::Ok
+        played.trace.timeline.operations[0].outcome == sim::trace::timeline_data::OperationOutcome::Ok
     };
     assert_eq!(["broadcast", "add", "read"].map(is_delivered), [false, false, true]);
 }

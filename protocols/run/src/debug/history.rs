@@ -3,7 +3,7 @@
 use super::probing::Captor;
 use super::scan::{Reading, Scan};
 use super::{Anchor, Location, Position, Query, Recording, Root, SourceLine, Tree, TreeWriter, value_after};
-use sim::{ActorId, EventId, MessageId, Running, Time};
+use sim::{ActorId, EventId, MessageId, Simulation, Time};
 use std::ops::Range;
 use std::task::{Poll, ready};
 
@@ -115,7 +115,7 @@ impl HistoryQuery {
 
     /// A message's only change is that it is sent.
     fn sending(&self, recording: &dyn Recording, id: MessageId) -> Option<Change> {
-        let arrow = recording.trace().story.arrow(id)?;
+        let arrow = recording.trace().timeline.arrow(id)?;
         Some(Change {
             actor: arrow.from,
             at: arrow.sent,
@@ -138,7 +138,7 @@ impl Query for HistoryQuery {
             }
             return true;
         }
-        let mut read = |simulation: &dyn Running, _, previous: Option<&Tree>| {
+        let mut read = |simulation: &dyn Simulation, _, previous: Option<&Tree>| {
             let mut writer = TreeWriter::new(path, previous);
             simulation.write_value(*root, &mut writer);
             Some(Reading { cost: writer.part_count() / PARTS_PER_EVENT, value: writer.finish() })

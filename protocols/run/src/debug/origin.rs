@@ -128,7 +128,7 @@ pub fn origin(subject: Subject) -> Box<dyn Query<Answer = Option<Origin>>> {
 /// The parts of the response to `operation` from which a trail can start: the fields of its result, and then the whole response.
 pub fn responses(recording: &dyn Recording, operation: OperationId) -> Vec<Input> {
     let trace = recording.trace();
-    let record = trace.story.operations.iter().find(|record| record.id == operation);
+    let record = trace.timeline.operations.iter().find(|record| record.id == operation);
     let completion = record.and_then(|record| trace.event(record.completed_by?));
     let Some(EventKind::Deliver(id)) = completion.map(|event| event.kind) else { return Vec::new() };
     let Some(body) = message(recording, id).map(|response| response.body) else { return Vec::new() };
@@ -210,7 +210,7 @@ impl OriginQuery {
     ) -> Option<Stage> {
         let simulation = match root {
             Root::Message(id) => {
-                let arrow = recording.trace().story.arrow(id)?;
+                let arrow = recording.trace().timeline.arrow(id)?;
                 let is_in_flight = arrow.end == MessageOutcome::InFlight;
                 Replay::before(recording, if is_in_flight { event_count(recording) } else { arrow.end_event })
             }
@@ -281,7 +281,7 @@ impl OriginQuery {
         call: Option<SendCall>,
         path: Path,
     ) -> Option<Stage> {
-        let arrow = recording.trace().story.arrow(id)?;
+        let arrow = recording.trace().timeline.arrow(id)?;
         self.hops.push(Hop::Message { id, from: arrow.from, to: arrow.to });
         if !arrow.from.is_node() {
             return Some(Stage::Found(Source::Outside {

@@ -1,14 +1,14 @@
 //! What queries read, and how long ones are scheduled.
 
 use crate::{Playback, Run};
-use sim::{EventId, Running, Trace};
+use sim::{EventId, Simulation, Trace};
 
 /// A run that has been simulated, with checkpoints from which any part of it can be replayed.
 pub trait Recording {
     fn run(&self) -> &Run;
     fn trace(&self) -> &Trace;
     /// The latest checkpoint that has not yet simulated `event`.
-    fn checkpoint_before(&self, event: EventId) -> &dyn Running;
+    fn checkpoint_before(&self, event: EventId) -> &dyn Simulation;
 }
 
 impl Recording for Playback {
@@ -20,7 +20,7 @@ impl Recording for Playback {
         self.trace()
     }
 
-    fn checkpoint_before(&self, event: EventId) -> &dyn Running {
+    fn checkpoint_before(&self, event: EventId) -> &dyn Simulation {
         self.latest_simulation_before(event)
     }
 }

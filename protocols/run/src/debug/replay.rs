@@ -5,11 +5,11 @@
 
 use super::Recording;
 use sim::lab::StopReason;
-use sim::{EventId, RunPosition, Running, Time, TraceRecorder};
+use sim::{EventId, RunPosition, Simulation, Time, TraceRecorder};
 
 /// A copy of a recording's simulation, which can only move forwards.
 pub(crate) struct Replay {
-    pub simulation: Box<dyn Running>,
+    pub simulation: Box<dyn Simulation>,
 }
 
 impl Replay {

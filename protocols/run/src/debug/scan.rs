@@ -5,7 +5,7 @@ use super::{Cause, Change, History, Path, Position, Recording, Replay, Root, Tre
 use sim::rules::RuleFiring;
 use sim::trace::EventKind;
 use sim::trace::timeline_data::TimelineActorState;
-use sim::{ActorId, EventId, Running, Trace};
+use sim::{ActorId, EventId, Simulation, Trace};
 use std::ops::Range;
 
 /// The memory that a history may hold, in parts of values. A part takes about 60 bytes.
@@ -28,7 +28,7 @@ pub(super) struct Reading {
 }
 
 /// Reads an actor's value, given the previous one. It returns `None` to end the scan.
-pub(super) type Reader<'a> = dyn FnMut(&dyn Running, ActorId, Option<&Tree>) -> Option<Reading> + 'a;
+pub(super) type Reader<'a> = dyn FnMut(&dyn Simulation, ActorId, Option<&Tree>) -> Option<Reading> + 'a;
 
 pub(super) struct Scan {
     pub history: History,
@@ -118,7 +118,7 @@ impl Scan {
     fn start(&mut self, recording: &dyn Recording, read: &mut Reader<'_>) -> Replay {
         let (run, replay) = (recording.run(), Replay::from_checkpoint(recording, EventId(0)));
         self.has_rules = run.lab().code(&run.parameters).is_none();
-        for actor in recording.trace().story.lanes.iter().map(|lane| lane.actor) {
+        for actor in recording.trace().timeline.lanes.iter().map(|lane| lane.actor) {
             if self.only_actor.map_or(actor.is_node(), |only| only == actor) {
                 let value = read(&*replay.simulation, actor, None).and_then(|reading| reading.value);
                 self.actors.push(Followed { actor, value, version: None });
@@ -231,7 +231,7 @@ fn count_parts(tree: &Tree, limit: usize) -> usize {
 
 /// The event of a step that changed a value of `actor`, and why.
 fn attribute(trace: &Trace, actor: ActorId, step: Range<u64>, rules: &[RuleFiring]) -> (EventId, Cause) {
-    let periods = trace.story.lane(actor).map_or(&[][..], |lane| &lane.bands);
+    let periods = trace.timeline.lane(actor).map_or(&[][..], |lane| &lane.bands);
     let latest = periods[..periods.partition_point(|it| it.event.0 < step.end)].last();
     if let Some(crash) =
         latest.filter(|it| it.state == TimelineActorState::Down && step.contains(&it.event.0))

@@ -4,7 +4,7 @@ use super::replay::event_count;
 use super::{Key, Path, Printed, Recording, Replay, Root, Tree, read};
 use sim::trace::EventKind;
 use sim::trace::timeline_data::MessageOutcome;
-use sim::{ActorId, EventId, MessageId, Running};
+use sim::{ActorId, EventId, MessageId, Simulation};
 
 /// A part of a state, a disk or a message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,7 +33,7 @@ pub fn values_after(recording: &dyn Recording, events: EventId) -> Vec<ActorValu
         let state = read(&*simulation, Root::State(actor), &[], None);
         ActorValues { actor, state, disk: disk.unwrap_or(Tree::Null), durable }
     };
-    recording.trace().story.lanes.iter().map(|lane| values(lane.actor)).collect()
+    recording.trace().timeline.lanes.iter().map(|lane| values(lane.actor)).collect()
 }
 
 /// The value at `location` after the first `events` events, if there is one. A message is the same at any time.
@@ -55,12 +55,12 @@ pub struct MessageValue {
 
 /// The message as it arrived or was lost, which differs from what was sent if a command tampered with it.
 pub fn message(recording: &dyn Recording, id: MessageId) -> Option<MessageValue> {
-    let arrow = recording.trace().story.arrow(id)?;
+    let arrow = recording.trace().timeline.arrow(id)?;
     Some(MessageValue { id, from: arrow.from, to: arrow.to, body: message_part(recording, id, &[])? })
 }
 
 fn message_part(recording: &dyn Recording, id: MessageId, path: &[Key]) -> Option<Tree> {
-    let arrow = recording.trace().story.arrow(id)?;
+    let arrow = recording.trace().timeline.arrow(id)?;
     let end = if arrow.end == MessageOutcome::InFlight { event_count(recording) } else { arrow.end_event };
     read(&*Replay::before(recording, end).simulation, Root::Message(id), path, None)
 }
@@ -70,8 +70,8 @@ fn message_part(recording: &dyn Recording, id: MessageId, path: &[Key]) -> Optio
 pub fn messages_of(recording: &dyn Recording, event: EventId) -> (Option<MessageValue>, Vec<MessageValue>) {
     let trace = recording.trace();
     let Some(record) = trace.event(event) else { return (None, Vec::new()) };
-    let in_flight = |simulation: &dyn Running, id| {
-        let (arrow, body) = (trace.story.arrow(id)?, read(simulation, Root::Message(id), &[], None)?);
+    let in_flight = |simulation: &dyn Simulation, id| {
+        let (arrow, body) = (trace.timeline.arrow(id)?, read(simulation, Root::Message(id), &[], None)?);
         Some(MessageValue { id, from: arrow.from, to: arrow.to, body })
     };
     let mut replay = Replay::before(recording, event);
@@ -83,7 +83,7 @@ pub fn messages_of(recording: &dyn Recording, event: EventId) -> (Option<Message
     replay.step();
     let sent = (first.0..replay.simulation.messages().0)
         .map(MessageId)
-        .filter(|id| trace.story.arrow(*id).is_some_and(|arrow| arrow.sent_by == event));
+        .filter(|id| trace.timeline.arrow(*id).is_some_and(|arrow| arrow.sent_by == event));
     (received, sent.filter_map(|id| in_flight(&*replay.simulation, id)).collect())
 }
 

@@ -6,7 +6,7 @@ use super::scan::{Reading, Scan};
 use super::{EvaluationError, Expression, History, Query, Recording, Replay, Root, Tree, TreeWriter};
 use crate::explain::explanation::TraceExplainer;
 use path::PathExpression;
-use sim::{ActorId, EventId, Running};
+use sim::{ActorId, EventId, Simulation};
 use std::fmt;
 
 /// Writing this many parts of a value takes about as long as a typical event.
@@ -87,7 +87,7 @@ pub fn evaluate(
     let simulation = Replay::after(recording, events).simulation;
     let mut evaluator = Evaluator::new(&*simulation, expression, None)?;
     let mut values = Vec::new();
-    for node in recording.trace().story.lanes.iter().map(|lane| lane.actor).filter(|it| it.is_node()) {
+    for node in recording.trace().timeline.lanes.iter().map(|lane| lane.actor).filter(|it| it.is_node()) {
         match evaluator.evaluate(&*simulation, node, None).0 {
             Ok(value) => values.extend(value.map(|value| (node, Ok(value)))),
             Err(EvaluationError::Raised(exception)) => values.push((node, Err(exception))),
@@ -112,7 +112,7 @@ enum Evaluator {
 }
 
 impl Evaluator {
-    fn new(simulation: &dyn Running, source: &str, actor: Option<ActorId>) -> Result<Self, WatchError> {
+    fn new(simulation: &dyn Simulation, source: &str, actor: Option<ActorId>) -> Result<Self, WatchError> {
         // Clients do not run the program.
         Ok(match simulation.compile_expression(source).filter(|_| actor.is_none_or(ActorId::is_node)) {
             Some(compiled) => Self::Program(compiled?),
@@ -123,7 +123,7 @@ impl Evaluator {
     /// The value, or `None` if the actor is down, and what it cost in typical events.
     fn evaluate(
         &mut self,
-        simulation: &dyn Running,
+        simulation: &dyn Simulation,
         actor: ActorId,
         previous: Option<&Tree>,
     ) -> (Result<Option<Tree>, EvaluationError>, u64) {

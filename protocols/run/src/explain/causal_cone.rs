@@ -104,7 +104,8 @@ fn triggering_command(trace: &Trace, event: EventId, record: EventRecord) -> Opt
 /// executed commands, `trace.story.marks`. The check rules out a timer that merely expired at the same instant as a command aimed
 /// at another actor.
 fn is_fire_command_for_actor(trace: &Trace, mark_index: u32, actor: Option<ActorId>) -> bool {
-    let Some(mark) = trace.story.marks.get(mark_index as usize).filter(|mark| &*mark.word == "fire") else {
+    let Some(mark) = trace.timeline.marks.get(mark_index as usize).filter(|mark| &*mark.word == "fire")
+    else {
         return false;
     };
     match mark.command() {
@@ -154,7 +155,7 @@ fn causal_past_with_frontier_times(trace: &Trace, event: EventId) -> (EventSet, 
     let mut bitmap = vec![0; (event.0 / 64) as usize + 1];
     mark_event_if_in_past(event, true, &mut bitmap);
     // The actors with an event in the past. All their earlier events are in the past too.
-    let mut known_actors = ActorSet::empty_subset_of(trace.story.lanes.iter().map(|lane| lane.actor));
+    let mut known_actors = ActorSet::empty_subset_of(trace.timeline.lanes.iter().map(|lane| lane.actor));
     // The time of the previously visited (next later) event if a command may have forced it. Otherwise `NOT_FORCED_BY_COMMAND_SENTINEL`, which
     // no event has.
     const NOT_FORCED_BY_COMMAND_SENTINEL: Time = Time(u64::MAX);

@@ -8,7 +8,7 @@ use std::ops::Range;
 use crate::explain::explanation::TraceExplainer;
 use crate::run::Run;
 use sim::ids::{ActorId, EventId};
-use sim::lab::{Running, StopReason};
+use sim::lab::{Simulation, StopReason};
 use sim::time::{RunPosition, Time};
 use sim::trace::{EventKind, EventRecord, Trace, TraceRecorder};
 
@@ -41,8 +41,8 @@ struct ComparableEvent<'a> {
 
 fn comparable_event(trace: &Trace, record: EventRecord) -> ComparableEvent<'_> {
     let arrow = |id| {
-        let arrow = trace.story.arrow(id)?;
-        let event_kind_code = trace.story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
+        let arrow = trace.timeline.arrow(id)?;
+        let event_kind_code = trace.timeline.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
         Some((arrow.from, arrow.to, event_kind_code))
     };
     let (event_kind_code, message_header, command_text) = match record.kind {
@@ -52,7 +52,7 @@ fn comparable_event(trace: &Trace, record: EventRecord) -> ComparableEvent<'_> {
         EventKind::DiskSynced => (3, None, ""),
         EventKind::DiskFailed => (4, None, ""),
         EventKind::Command(mark) => {
-            let text = trace.story.marks.get(mark as usize).map_or("", |mark| &*mark.text);
+            let text = trace.timeline.marks.get(mark as usize).map_or("", |mark| &*mark.text);
             (5, None, text)
         }
         EventKind::LabCommand => (6, None, ""),
@@ -122,7 +122,7 @@ pub fn first_different_fact(
 /// A second run, simulated alongside the one shown until the two diverge.
 pub struct RunComparison {
     run: Run,
-    simulation: Box<dyn Running>,
+    simulation: Box<dyn Simulation>,
     trace: Trace,
     compared_up_to_event: EventId,
     has_ended: bool,

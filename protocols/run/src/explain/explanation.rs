@@ -102,8 +102,9 @@ impl<'a> TraceExplainer<'a> {
     }
 
     fn loss_cause_finder(&self) -> &MessageLossCauseFinder<'a> {
-        self.loss_cause_finder
-            .get_or_init(|| MessageLossCauseFinder::new(&self.trace.story.sites, &self.trace.story.marks))
+        self.loss_cause_finder.get_or_init(|| {
+            MessageLossCauseFinder::new(&self.trace.timeline.sites, &self.trace.timeline.marks)
+        })
     }
 
     fn explanation_step(&self, event: EventId, sentence: String) -> Option<ExplanationStep> {
@@ -112,19 +113,19 @@ impl<'a> TraceExplainer<'a> {
     }
 
     fn message_arrow(&self, id: MessageId) -> Option<MessageArrow> {
-        self.trace.story.arrow(id)
+        self.trace.timeline.arrow(id)
     }
 
     /// The title of a message's type: "vote request".
     pub fn message_type_title(&self, arrow: &MessageArrow) -> Cow<'static, str> {
-        let kind = self.trace.story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or("message");
+        let kind = self.trace.timeline.kinds.get(usize::from(arrow.kind)).copied().unwrap_or("message");
         self.trace.names().title(NameKind::Message, kind)
     }
 
     /// Returns the message's type as a noun phrase, such as `vote request`. A type without a title, such as one defined by a
     /// learner's program, is quoted instead: `“ping” message`.
     pub fn message_type_noun(&self, arrow: &MessageArrow) -> String {
-        let kind = self.trace.story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
+        let kind = self.trace.timeline.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
         match self.trace.names().get(NameKind::Message, kind) {
             Some(name) => name.title().to_owned(),
             None => format!("“{kind}” message"),
@@ -145,13 +146,13 @@ impl<'a> TraceExplainer<'a> {
         }
         let mut facts = self.trace.facts.iter_for_event(event);
         let first = facts.clone().next();
-        let fact = facts.find(|fact| fact.matters).or(first)?;
+        let fact = facts.find(|fact| fact.is_key_event).or(first)?;
         Some(fact.sentence.to_string())
     }
 
     fn describe_command(&self, event: EventId, record: EventRecord) -> Option<String> {
         let EventKind::Command(at) = record.kind else { return None };
-        let mark = self.trace.story.marks.get(at as usize).filter(|mark| mark.event == event)?;
+        let mark = self.trace.timeline.marks.get(at as usize).filter(|mark| mark.event == event)?;
         let told = crate::moves::describe_executed(self.trace, mark);
         let by = if mark.by_chaos { RANDOM_FAULT_DESCRIPTION_SUFFIX } else { "" };
         let nothing = if mark.nothing_to_do { ", which has no effect" } else { "" };
@@ -194,8 +195,8 @@ impl<'a> TraceExplainer<'a> {
             EventKind::Deliver(id) => self.message_arrow(id),
             _ => None,
         };
-        let matters = |event| self.trace.facts.iter_for_event(event).any(|fact| fact.matters);
-        let Some(last) = response(record).filter(|arrow| !arrow.asks && matters(event)) else {
+        let matters = |event| self.trace.facts.iter_for_event(event).any(|fact| fact.is_key_event);
+        let Some(last) = response(record).filter(|arrow| !arrow.is_request && matters(event)) else {
             return Vec::new();
         };
         let mut responses = vec![last];
@@ -249,14 +250,14 @@ impl<'a> TraceExplainer<'a> {
             EventKind::Deliver(id) => Some(self.message_arrow(id)?),
             _ => None,
         };
-        let story = &self.trace.story;
+        let story = &self.trace.timeline;
         let arrows = || story.arrows.range(story.arrow_indices_between(set.at, record.at));
         let asked =
-            |arrow: &MessageArrow| arrow.sent_by == record.trigger && arrow.from == actor && arrow.asks;
+            |arrow: &MessageArrow| arrow.sent_by == record.trigger && arrow.from == actor && arrow.is_request;
         let recipients: Vec<_> = arrows().filter(asked).map(|arrow| arrow.to).collect();
         let stops = |arrow: &MessageArrow| match &setter {
             Some(setter) if arrow.to == actor => {
-                arrow.from == setter.from && (arrow.asks || arrow.kind == setter.kind)
+                arrow.from == setter.from && (arrow.is_request || arrow.kind == setter.kind)
             }
             _ if set.kind == record.kind => asked(arrow) && !arrow.routine,
             _ if arrow.from == actor => asked(arrow),
@@ -278,7 +279,7 @@ impl<'a> TraceExplainer<'a> {
         let set = self.trace.event(record.trigger)?;
         let EventKind::Deliver(id) = set.kind else { return None };
         let from = self.message_arrow(id)?.from;
-        let band = self.trace.story.state_period_at(from, record.at)?;
+        let band = self.trace.timeline.state_period_at(from, record.at)?;
         if !matches!(band.state, TimelineActorState::Down | TimelineActorState::Paused) {
             return None;
         }
@@ -341,7 +342,7 @@ impl<'a> TraceExplainer<'a> {
         last_event: EventId,
     ) -> Vec<ExplanationStep> {
         let (story, at) =
-            (&self.trace.story, self.trace.event(last_event).map_or(Time::ZERO, |record| record.at));
+            (&self.trace.timeline, self.trace.event(last_event).map_or(Time::ZERO, |record| record.at));
         let leads = |state: TimelineActorState| match state {
             TimelineActorState::Role(role) if role.rank == RoleCategory::Leader => Some(role.version),
             _ => None,
@@ -413,7 +414,7 @@ impl<'a> TraceExplainer<'a> {
     /// writes.
     fn describe_transaction(&self, operation: &OperationRecord, event: EventId) -> Option<String> {
         let is_told = operation.function == "txn" && operation.outcome == OperationOutcome::Ok;
-        let fact = self.trace.facts.iter_for_event(event).find(|fact| is_told && fact.matters)?;
+        let fact = self.trace.facts.iter_for_event(event).find(|fact| is_told && fact.is_key_event)?;
         (fact.actor == operation.client).then(|| fact.sentence.to_string())
     }
 
@@ -426,7 +427,7 @@ impl<'a> TraceExplainer<'a> {
         first_event: EventId,
         last_event: EventId,
     ) -> SortedSet<EventId> {
-        let story = &self.trace.story;
+        let story = &self.trace.timeline;
         let mut commands = SortedSet::new();
         let at = |event: EventId| self.trace.event(event).map_or(Time::ZERO, |record| record.at);
         for arrow in story.arrows.range(story.arrow_indices_between(at(first_event), at(last_event))) {
@@ -486,7 +487,7 @@ impl<'a> TraceExplainer<'a> {
         moments.extend(decisive_step.map(|step| (0, step.clone())));
         let needed = |event: EventId| needed_commands.contains(&event);
         let on_path = self.commands_influencing_causal_path(&path, first, last);
-        let marks = self.trace.story.marks.iter();
+        let marks = self.trace.timeline.marks.iter();
         let within = |m: &&sim::trace::timeline_data::ExecutedCommand| {
             (m.event >= first && m.event <= last || needed(m.event)) && !m.nothing_to_do
         };
@@ -512,7 +513,7 @@ impl<'a> TraceExplainer<'a> {
             .chain(decisive_step.map(|step| step.event))
             .collect();
         let is_notable = |fact: &sim::trace::FactRecord<'_>| {
-            fact.matters && path.contains(&fact.event) && !answers.contains(&fact.event)
+            fact.is_key_event && path.contains(&fact.event) && !answers.contains(&fact.event)
         };
         for fact in self.trace.facts.iter().filter(is_notable) {
             moments

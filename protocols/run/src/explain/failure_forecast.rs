@@ -1,7 +1,7 @@
 //! Finds the point of no return: the step after which a run's violation became all but inevitable.
 //!
 //! The failing run is forked at several moments. From each moment it is continued a hundred times with the same faults
-//! and fresh randomness ([`Command::Redraw`]). The fraction of these *continuations* that also violate the guarantee
+//! and fresh randomness ([`Command::Reseed`]). The fraction of these *continuations* that also violate the guarantee
 //! estimates the probability of failure from that moment. The step at which this probability jumps is the point of no
 //! return.
 //!
@@ -42,7 +42,7 @@ pub struct ForkPoint {
     /// The event just before the fork point, or `None` if the fork is at the start of the run.
     pub event: Option<EventId>,
     /// A one-sentence description of the event just before the fork point.
-    pub told: String,
+    pub description: String,
     /// The number of events between the previous fork point and this one that qualified as fork points but were skipped, to stay
     /// within [`MAX_FORK_POINTS`].
     pub between: usize,
@@ -195,7 +195,7 @@ impl ForecastSamplingPlan {
         let mut run = self.base_run.clone();
         let index = run.commands.partition_point(|timed| timed.at <= at);
         run.commands
-            .insert(index, TimedCommand::new(at, Command::Redraw(continuation_index.saturating_add(1))));
+            .insert(index, TimedCommand::new(at, Command::Reseed(continuation_index.saturating_add(1))));
         Some(run)
     }
 
@@ -223,8 +223,9 @@ fn was_goal_violated(finished_attempt: ExecutionUntilViolation) -> Option<bool> 
 fn choose_fork_points(playback: &Playback, violation_event: EventId) -> Vec<ForkPoint> {
     let trace = playback.trace();
     let facts = trace.facts.range(..trace.facts.first_fact_index_from_event(violation_event));
-    let mut events: Vec<EventId> = facts.filter(|fact| fact.matters).map(|fact| fact.event).collect();
-    events.extend(trace.story.marks.iter().map(|mark| mark.event).filter(|event| *event < violation_event));
+    let mut events: Vec<EventId> = facts.filter(|fact| fact.is_key_event).map(|fact| fact.event).collect();
+    events
+        .extend(trace.timeline.marks.iter().map(|mark| mark.event).filter(|event| *event < violation_event));
     let answers = trace.history.iter().filter(|(_, step)| matches!(step, HistoryStep::Completed(_)));
     events.extend(answers.map(|(event, _)| *event).filter(|event| *event < violation_event));
     events.order_with(Ord::cmp);
@@ -233,8 +234,12 @@ fn choose_fork_points(playback: &Playback, violation_event: EventId) -> Vec<Fork
     // Always keep the last event, and as many others as the limit allows.
     let count = all.min(MAX_FORK_POINTS - 1);
     let indices: Vec<usize> = (1..=count).map(|index| index * all / count - 1).collect();
-    let begin =
-        ForkPoint { at: RunPosition::START, event: None, told: "the run starts".to_owned(), between: 0 };
+    let begin = ForkPoint {
+        at: RunPosition::START,
+        event: None,
+        description: "the run starts".to_owned(),
+        between: 0,
+    };
     let mut steps = vec![begin];
     let mut next = 0;
     for index in indices {
@@ -247,7 +252,7 @@ fn choose_fork_points(playback: &Playback, violation_event: EventId) -> Vec<Fork
             continue;
         }
         let told = crate::explain::explanation::TraceExplainer::new(trace).describe_event(event, record);
-        steps.push(ForkPoint { at, event: Some(event), told, between });
+        steps.push(ForkPoint { at, event: Some(event), description: told, between });
     }
     steps
 }

@@ -38,12 +38,12 @@ impl<'a> MessageLossCauseFinder<'a> {
         let mut mended: Vec<Option<&Command>> = Vec::new();
         for (command, mark) in before.iter().rev() {
             match command {
-                Command::Mend(which) => mended.push(which.as_deref()),
+                Command::Reconnect(which) => mended.push(which.as_deref()),
                 // Any earlier fault had ended by this point.
                 _ if clears_faults_affecting_message(command, arrow) => return None,
                 _ => {
                     let ended = |of: &Option<&Command>| of.is_none_or(|of| is_same_partition(command, of));
-                    let cuts = matches!(command, Command::Cut { .. } | Command::CutOneWay { .. });
+                    let cuts = matches!(command, Command::Partition { .. } | Command::PartitionOneWay { .. });
                     if could_cause_loss(command, mark.at, arrow) && !(cuts && mended.iter().any(ended)) {
                         return Some(mark);
                     }
@@ -81,10 +81,11 @@ fn clears_faults_affecting_message(command: &Command, arrow: &MessageArrow) -> b
 /// `other` ends `partition`.
 fn is_same_partition(partition: &Command, other: &Command) -> bool {
     match (partition, other) {
-        (Command::Cut { groups, .. }, Command::Cut { groups: named, .. }) => groups == named,
-        (Command::CutOneWay { from, to, .. }, Command::CutOneWay { from: named, to: also, .. }) => {
-            from == named && to == also
-        }
+        (Command::Partition { groups, .. }, Command::Partition { groups: named, .. }) => groups == named,
+        (
+            Command::PartitionOneWay { from, to, .. },
+            Command::PartitionOneWay { from: named, to: also, .. },
+        ) => from == named && to == also,
         _ => false,
     }
 }
@@ -94,7 +95,7 @@ fn could_cause_loss(command: &Command, issued_at: Time, arrow: &MessageArrow) ->
     let (from, to) = (arrow.from, arrow.to);
     let in_effect = |span: Option<Span>| span.is_none_or(|span| issued_at + span >= arrow.ended);
     match (arrow.end, command) {
-        (MessageOutcome::LostToPartition, Command::Cut { groups, span }) => {
+        (MessageOutcome::LostToPartition, Command::Partition { groups, span }) => {
             let side = |actor| {
                 groups.iter().position(|group| group.iter().any(|who| selector_may_match_actor(who, actor)))
             };
@@ -111,7 +112,7 @@ fn could_cause_loss(command: &Command, issued_at: Time, arrow: &MessageArrow) ->
                 .any(|who| matches!(who, ActorSelector::Role(_) | ActorSelector::RoleAt(..)));
             in_effect(*span) && (apart || role)
         }
-        (MessageOutcome::LostToPartition, Command::CutOneWay { from: these, to: those, span }) => {
+        (MessageOutcome::LostToPartition, Command::PartitionOneWay { from: these, to: those, span }) => {
             let among =
                 |all: &[ActorSelector], actor| all.iter().any(|who| selector_may_match_actor(who, actor));
             in_effect(*span) && among(these, from) && among(those, to)
@@ -203,7 +204,7 @@ mod tests {
             to: ActorId::node(2),
             kind: 0,
             routine: false,
-            asks: true,
+            is_request: true,
             end,
             rank: RoleCategory::Leader,
         }

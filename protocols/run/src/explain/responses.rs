@@ -86,7 +86,8 @@ pub fn last_response(
 
 /// The operation that `client`'s latest response belongs to.
 pub(crate) fn last_answered_operation(trace: &Trace, client: ActorId) -> Option<&OperationRecord> {
-    let answered = trace.story.operations.iter().filter(|it| it.client == client && it.answered_by.is_some());
+    let answered =
+        trace.timeline.operations.iter().filter(|it| it.client == client && it.answered_by.is_some());
     let completed = answered.filter_map(|operation| Some((operation.completed_by?, operation)));
 
     let notes = trace.annotations_in::<ResponseNote>(EventId(0)..EventId(u64::MAX));

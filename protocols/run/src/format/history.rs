@@ -73,7 +73,7 @@ pub fn to_checker_invocation(operation: &timeline_data::OperationRecord) -> chec
 
 /// Looks up an operation by ID.
 pub fn find_operation(trace: &Trace, id: OperationId) -> Option<&timeline_data::OperationRecord> {
-    trace.story.operations.get(usize::try_from(id.0).ok()?)
+    trace.timeline.operations.get(usize::try_from(id.0).ok()?)
 }
 
 /// Whether `operation` is an administrative request, such as one that moves a shard, and so no part of the checked history. A lab that
@@ -257,7 +257,8 @@ struct ProcessIdAllocator {
 
 impl ProcessIdAllocator {
     fn for_trace(trace: &Trace) -> Self {
-        let next = trace.story.operations.iter().map(|operation| operation.process.saturating_add(1)).max();
+        let next =
+            trace.timeline.operations.iter().map(|operation| operation.process.saturating_add(1)).max();
         Self {
             open_operation_by_process: SortedMap::new(),
             extra_process_ids_by_client: SortedMap::new(),

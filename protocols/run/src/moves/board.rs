@@ -10,7 +10,7 @@ use sim::command::moves::{
 };
 use sim::command::{ActorSelector, Command};
 use sim::ids::EventId;
-use sim::lab::{FaultClass, Lab, Running};
+use sim::lab::{FaultClass, Lab, Simulation};
 use sim::names::{DisplayNames, NameKind};
 use sim::time::RunPosition;
 use sim::trace::Trace;
@@ -19,17 +19,17 @@ use sim::view::{ActorStatus, ActorView, ClusterView, InFlightMessageView};
 
 /// Turns commands into [`Move`]s at one moment of a run.
 pub(crate) struct MoveMaker<'a> {
-    simulation: &'a dyn Running,
+    simulation: &'a dyn Simulation,
     names: DisplayNames,
     /// For each guarantee on offer, the faults that it or the lab as a whole tolerates.
     fault_models: Vec<Vec<FaultClass>>,
 }
 
 impl<'a> MoveMaker<'a> {
-    pub fn new(lab: &dyn Lab, simulation: &'a dyn Running) -> Self {
+    pub fn new(lab: &dyn Lab, simulation: &'a dyn Simulation) -> Self {
         let of_lab = lab.faults(simulation.parameters());
         let claims = lab.claims(simulation.parameters()).into_iter();
-        let fault_models = claims.map(|claim| [claim.stands, of_lab.clone()].concat()).collect();
+        let fault_models = claims.map(|claim| [claim.tolerates, of_lab.clone()].concat()).collect();
         Self { simulation, names: lab.names(), fault_models }
     }
 
@@ -57,7 +57,7 @@ impl<'a> MoveMaker<'a> {
     pub fn board(&self, view: &ClusterView) -> Option<Board> {
         let waiting = self.simulation.waiting()?;
         let mut actors = Vec::from_iter(view.actors.iter().map(|actor| self.card(actor, &waiting)));
-        for flight in &view.flights {
+        for flight in &view.in_flight {
             let index = waiting.messages.binary_search_by_key(&flight.id, |message| message.id);
             if let (Ok(index), Some(card)) = (index, actors.iter_mut().find(|card| card.id == flight.to)) {
                 card.inbox.push(self.inbox_message(flight, &waiting.messages[index]));
@@ -146,7 +146,7 @@ impl Message {
             kind: flight.kind,
             label: flight.label.clone(),
             detail: flight.detail.clone(),
-            is_request: flight.asks,
+            is_request: flight.is_request,
             is_routine: flight.routine,
         }
     }
@@ -154,13 +154,14 @@ impl Message {
 
 /// The moves since the mode began, among the first `event_count` events, which must end in the mode.
 pub(crate) fn played_moves(trace: &Trace, names: DisplayNames, event_count: EventId) -> Vec<PlayedMove> {
-    let marks = &trace.story.marks[..trace.story.marks.partition_point(|mark| mark.event < event_count)];
+    let marks =
+        &trace.timeline.marks[..trace.timeline.marks.partition_point(|mark| mark.event < event_count)];
     let entry = marks.iter().rposition(|mark| sim::command::moves::record(trace, mark.event).is_none());
     let played = marks[entry.map_or(0, |index| index + 1)..].iter().filter_map(|mark| {
         let command = mark.command()?;
         let mut sentence = wording::describe(names, &command).1;
         let arrow = sim::command::moves::record(trace, mark.event)
-            .and_then(|record| trace.story.arrow(record.message?));
+            .and_then(|record| trace.timeline.arrow(record.message?));
         let is_lost =
             arrow.is_some_and(|arrow| arrow.end == MessageOutcome::ReceiverDown && arrow.ended == mark.at);
         if is_lost && matches!(command, Command::Deliver(_)) {

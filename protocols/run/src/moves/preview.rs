@@ -5,7 +5,7 @@ use crate::explain::responses::last_response;
 use crate::format::history::find_operation;
 use sim::command::{Command, TimedCommand};
 use sim::ids::MessageId;
-use sim::lab::{Lab, Running};
+use sim::lab::{Lab, Simulation};
 use sim::names::DisplayNames;
 use sim::time::RunPosition;
 use sim::trace::timeline_data::OperationRecord;
@@ -16,7 +16,7 @@ use sim::view::ClusterView;
 /// and may extend past the fork. Returns `None` outside the mode.
 pub(crate) fn preview(
     lab: &dyn Lab,
-    mut fork: Box<dyn Running>,
+    mut fork: Box<dyn Simulation>,
     operations: &[OperationRecord],
     command: Command,
 ) -> Option<Preview> {
@@ -26,7 +26,7 @@ pub(crate) fn preview(
 
     // The trace holds only the move, and the operations that it may complete.
     let mut trace = Trace::default();
-    trace.story.operations = operations.to_vec();
+    trace.timeline.operations = operations.to_vec();
     trace.truncate(fork.events(), MessageId(0), fork.moment().at);
 
     let timed = TimedCommand::new(at, command);
@@ -36,13 +36,13 @@ pub(crate) fn preview(
     fork.advance(position, u64::MAX, &mut TraceRecorder::for_trace(&mut trace));
     let after = fork.view();
 
-    let mark = trace.story.marks.first()?;
+    let mark = trace.timeline.marks.first()?;
     let handler = trace.events.iter().find_map(|event| event.actor);
     let facts = trace.facts.iter().map(|fact| ReportedFact {
         actor: fact.actor,
         name: fact.name,
         sentence: fact.sentence.to_string(),
-        matters: fact.matters,
+        matters: fact.is_key_event,
     });
     let violations = trace.violations.iter().filter_map(|violation| {
         let invariant = lab.invariants().get(violation.invariant)?.name;
@@ -56,7 +56,7 @@ pub(crate) fn preview(
         no_effect: mark.nothing_to_do.then(|| mark.why.to_string()),
         changes: changes(&before, &after, lab.names()),
         facts: facts.collect(),
-        sent: after.flights.iter().filter(|flight| flight.id >= first_message).map(Message::of).collect(),
+        sent: after.in_flight.iter().filter(|flight| flight.id >= first_message).map(Message::of).collect(),
         responses: responses(&trace, lab.names()),
         violations: violations.collect(),
         digest: fork.digest(),

@@ -30,7 +30,9 @@ impl MoveKind {
             Command::Fire { .. } => Self::Fire,
             Command::Crash { .. } => Self::Crash,
             Command::Restart(_) | Command::Resume(_) => Self::Restart,
-            Command::Verb { who: ActorSelector::Actor(actor), .. } if actor.is_client() => Self::Request,
+            Command::LabCommand { who: ActorSelector::Actor(actor), .. } if actor.is_client() => {
+                Self::Request
+            }
             _ if matches!(ModeCommand::of(command), Some(ModeCommand::Sync(_))) => Self::Sync,
             _ => Self::Other,
         }

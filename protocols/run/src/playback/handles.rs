@@ -117,7 +117,7 @@ fn step_clock(run: &mut Run, actor: ActorId, nanos: i64) -> Option<TimedCommand>
 fn repeat_with_last_word(run: &mut Run, command: &Command, value: i64, now: Time) -> TimedCommand {
     let is_same_but_for_value = |other: &Command| {
         let mut other = other.clone();
-        if let Command::Verb { words, .. } = &mut other {
+        if let Command::LabCommand { words, .. } = &mut other {
             words.pop();
         }
         other == *command
@@ -125,7 +125,7 @@ fn repeat_with_last_word(run: &mut Run, command: &Command, value: i64, now: Time
     run.commands.retain(|timed| timed.at.at != now || !is_same_but_for_value(&timed.command));
 
     let mut command = command.clone();
-    if let Command::Verb { words, .. } = &mut command {
+    if let Command::LabCommand { words, .. } = &mut command {
         words.push(value.to_string().into());
     }
     let latest = run.commands.iter().map(|timed| timed.at).filter(|position| position.at == now).max();

@@ -4,7 +4,7 @@
 //! that number. Slow handlers count as several events, and large snapshots are spaced further apart. When the keyframes
 //! exceed their memory budget, every second one is dropped and the interval doubles.
 
-use sim::lab::Running;
+use sim::lab::Simulation;
 use sim::time::RunPosition;
 
 /// The default number of events between keyframes: about 4 ms of replay at half a million events per second, which a
@@ -24,7 +24,7 @@ struct Keyframe {
     taken_at: Option<RunPosition>,
     event_count: u64,
     size_bytes: u64,
-    simulation: Box<dyn Running>,
+    simulation: Box<dyn Simulation>,
 }
 
 /// Snapshots of one run's simulation (keyframes), oldest first. Seeking replays from the nearest one instead of from the start.
@@ -39,7 +39,7 @@ pub(super) struct Keyframes {
 
 impl Keyframes {
     /// Creates the list with a single keyframe. `start` must never have been advanced.
-    pub fn new(start: Box<dyn Running>) -> Self {
+    pub fn new(start: Box<dyn Simulation>) -> Self {
         let size_bytes = start.weight();
         let first = Keyframe { taken_at: None, event_count: 0, size_bytes, simulation: start };
         Self {
@@ -53,7 +53,7 @@ impl Keyframes {
 
     /// Replaces all snapshots with the initial state `start`. The number of events between snapshots and the memory limit stay
     /// the same.
-    pub fn discard_all_and_start_from(&mut self, start: Box<dyn Running>) {
+    pub fn discard_all_and_start_from(&mut self, start: Box<dyn Simulation>) {
         *self = Self {
             events_per_keyframe: self.events_per_keyframe,
             budget_bytes: self.budget_bytes,
@@ -93,13 +93,13 @@ impl Keyframes {
     }
 
     /// Counts the slow handlers of the latest advance of `simulation` towards the next keyframe.
-    pub fn count_extra_cost(&mut self, simulation: &dyn Running) {
+    pub fn count_extra_cost(&mut self, simulation: &dyn Simulation) {
         self.extra_cost = self.extra_cost.saturating_add(simulation.extra_cost());
     }
 
     /// Saves a snapshot of `simulation`, which is at position `moment`, if enough events have passed since the last one (see
     /// [`Self::events_until_next_keyframe`]). Other snapshots may be evicted to stay within the memory limit.
-    pub fn save_if_due(&mut self, simulation: &dyn Running, moment: RunPosition) {
+    pub fn save_if_due(&mut self, simulation: &dyn Simulation, moment: RunPosition) {
         let event_count = simulation.events().0;
         if event_count <= self.last().event_count || self.events_until_next_keyframe(event_count) > 1 {
             return;
@@ -130,20 +130,20 @@ impl Keyframes {
     }
 
     /// Returns the event count and state of the latest keyframe at or before `moment`.
-    pub fn latest_at_or_before(&self, moment: RunPosition) -> (u64, &dyn Running) {
+    pub fn latest_at_or_before(&self, moment: RunPosition) -> (u64, &dyn Simulation) {
         let count = self.frames.partition_point(|frame| frame.taken_at.is_none_or(|bound| bound <= moment));
         let frame = &self.frames[count.saturating_sub(1)];
         (frame.event_count, frame.simulation.as_ref())
     }
 
     /// Returns the state of the latest keyframe that includes at most `events` events.
-    pub fn latest_within(&self, events: u64) -> &dyn Running {
+    pub fn latest_within(&self, events: u64) -> &dyn Simulation {
         let count = self.frames.partition_point(|frame| frame.event_count <= events);
         self.frames[count.saturating_sub(1)].simulation.as_ref()
     }
 
     /// Returns the moment of the latest keyframe (`None` for the initial state) and a copy of its state.
-    pub fn clone_latest_keyframe(&self) -> (Option<RunPosition>, Box<dyn Running>) {
+    pub fn clone_latest_keyframe(&self) -> (Option<RunPosition>, Box<dyn Simulation>) {
         (self.last().taken_at, self.last().simulation.fork())
     }
 

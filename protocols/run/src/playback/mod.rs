@@ -54,7 +54,7 @@ use sim::command::{Command, TimedCommand};
 use sim::ids::{ActorId, EventId, OperationId};
 use sim::lab::parameter::Parameters;
 use sim::lab::roster::Roster;
-use sim::lab::{Invariant, InvariantMode, InvariantStatus, Lab, MeasureSpec, Running};
+use sim::lab::{Invariant, InvariantMode, InvariantStatus, Lab, MeasureSpec, Simulation};
 use sim::protocol::DecisionNote;
 use sim::time::{RunPosition, Time};
 use sim::trace::timeline_data::TimelineData;
@@ -75,7 +75,7 @@ pub struct Playback {
     /// The run's commands without the disabled ones, shared with the simulator.
     enabled_commands: Arc<[TimedCommand]>,
     /// The simulation at `latest_simulated_moment`, the furthest point computed so far. It records its events in `trace`.
-    latest_simulation: Box<dyn Running>,
+    latest_simulation: Box<dyn Simulation>,
     /// How far the simulation has got: everything at or before this moment has been simulated.
     latest_simulated_moment: RunPosition,
     trace: Trace,
@@ -84,7 +84,7 @@ pub struct Playback {
     trace_version: u64,
     keyframes: Keyframes,
     /// The simulation state at the moment shown, or `None` if `latest_simulation` itself is being shown.
-    forked_shown_simulation: Option<Box<dyn Running>>,
+    forked_shown_simulation: Option<Box<dyn Simulation>>,
     shown_moment: RunPosition,
     /// Whether the state on display still belongs to the run as it was before an edit. It is true from the edit until the seek in
     /// the edited run finishes.
@@ -93,7 +93,7 @@ pub struct Playback {
     seek_target: Option<RunPosition>,
     /// The simulation that is partway through replaying to `seek_target`. It is kept here when [`Playback::advance_seek_and_checks`]
     /// reaches its event limit, so that the next call can resume it.
-    seeking_simulation: Option<Box<dyn Running>>,
+    seeking_simulation: Option<Box<dyn Simulation>>,
     /// The position that the current branch had been simulated to when the user last left it. After a switch back to the branch,
     /// [`Playback::advance_seek_and_checks`] simulates that far again.
     resimulation_target: RunPosition,
@@ -237,11 +237,11 @@ impl Playback {
     }
 
     /// The state of the simulation at the moment that the user is looking at.
-    fn shown_simulation(&self) -> &dyn Running {
+    fn shown_simulation(&self) -> &dyn Simulation {
         self.forked_shown_simulation.as_deref().unwrap_or(self.latest_simulation.as_ref())
     }
 
-    fn shown_simulation_mut(&mut self) -> &mut dyn Running {
+    fn shown_simulation_mut(&mut self) -> &mut dyn Simulation {
         match &mut self.forked_shown_simulation {
             Some(shown_state) => shown_state.as_mut(),
             None => self.latest_simulation.as_mut(),
@@ -276,7 +276,7 @@ impl Playback {
     /// The data that the timeline draws, such as each actor's states, the messages and the client operations. It covers
     /// everything simulated so far.
     pub fn timeline(&self) -> &TimelineData {
-        &self.trace.story
+        &self.trace.timeline
     }
 
     /// The latest moment computed so far.
@@ -370,7 +370,7 @@ impl Playback {
         const MAX_EVENTS_COPIED: usize = 300_000;
         let mut trace = (self.trace.events.len() <= MAX_EVENTS_COPIED).then(|| Trace::clone(&self.trace))?;
         let sent =
-            trace.story.arrows.iter().take_while(|it| it.sent <= end && it.sent_by < event_count).count();
+            trace.timeline.arrows.iter().take_while(|it| it.sent <= end && it.sent_by < event_count).count();
         trace.truncate(event_count, sim::MessageId(sent as u64), end);
         Some(crate::measures::compute_measures(self.lab(), &trace, end))
     }
@@ -728,7 +728,7 @@ impl Playback {
     }
 
     /// The latest saved simulation that has not yet simulated `event`: a keyframe, or the one that is being shown.
-    pub(crate) fn latest_simulation_before(&self, event: EventId) -> &dyn Running {
+    pub(crate) fn latest_simulation_before(&self, event: EventId) -> &dyn Simulation {
         let (keyframe, shown) = (self.keyframes.latest_within(event.0), self.shown_simulation());
         let is_closer =
             !self.shown_state_predates_edit && (keyframe.events()..=event).contains(&shown.events());
@@ -736,7 +736,7 @@ impl Playback {
     }
 
     /// Returns a new copy of the simulation at `moment`, replayed from the nearest earlier keyframe.
-    fn replay_to(&self, moment: RunPosition) -> Box<dyn Running> {
+    fn replay_to(&self, moment: RunPosition) -> Box<dyn Simulation> {
         let (_, frame) = self.keyframes.latest_at_or_before(moment);
         let mut world = frame.fork();
         world.set_commands(self.enabled_commands.clone());

@@ -57,11 +57,11 @@ impl Playback {
         self.lab().names().resolve_aliases(&mut command);
 
         let fork = self.simulation_after_move()?;
-        on_demand::call(|| moves::preview(self.lab(), fork, &self.trace.story.operations, command))
+        on_demand::call(|| moves::preview(self.lab(), fork, &self.trace.timeline.operations, command))
     }
 
     /// A copy of the simulation at the end of the move that is shown, without the run's later commands.
-    pub(crate) fn simulation_after_move(&self) -> Option<Box<dyn sim::Running>> {
+    pub(crate) fn simulation_after_move(&self) -> Option<Box<dyn sim::Simulation>> {
         let mut fork = self.shown_simulation().fork();
         fork.set_commands(self.enabled_commands.get(..self.executed_command_count())?.into());
         fork.advance(RunPosition::end_of(fork.moment().at), u64::MAX, &mut TraceRecorder::discarding());
@@ -95,7 +95,7 @@ impl Playback {
 
     /// How many of the run's own commands have run by the moment shown. A move may run later than its time in the list.
     pub(super) fn executed_command_count(&self) -> usize {
-        let marks = self.trace.story.marks.iter().take_while(|mark| mark.event < self.shown_event_count());
+        let marks = self.trace.timeline.marks.iter().take_while(|mark| mark.event < self.shown_event_count());
         marks.filter(|mark| !mark.by_chaos).count()
     }
 }

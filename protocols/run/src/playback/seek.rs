@@ -2,7 +2,7 @@
 
 use super::{Playback, ShownMomentCache};
 use sim::ids::EventId;
-use sim::lab::{Running, StopReason};
+use sim::lab::{Simulation, StopReason};
 use sim::time::{RunPosition, Time};
 use sim::trace::{EventKind, HistoryStep, TraceRecorder};
 
@@ -165,7 +165,11 @@ impl Playback {
     /// Returns the simulation state from which `to` is quickest to reach by replaying. This is the displayed state if it reflects
     /// all edits and lies between `to` and the last snapshot (keyframe) at or before `to`, and otherwise a copy of that snapshot.
     /// The displayed state is copied if `keep_shown_state` is true, and moved out otherwise.
-    fn nearest_state_to_replay_from(&mut self, to: RunPosition, keep_shown_state: bool) -> Box<dyn Running> {
+    fn nearest_state_to_replay_from(
+        &mut self,
+        to: RunPosition,
+        keep_shown_state: bool,
+    ) -> Box<dyn Simulation> {
         let (events, frame) = self.keyframes.latest_at_or_before(to);
         if !self.shown_state_predates_edit
             && self.shown_moment <= to
@@ -262,7 +266,7 @@ impl Playback {
             }
         };
         self.keyframes.save_if_due(self.latest_simulation.as_ref(), self.latest_simulated_moment);
-        self.trace.story.end = self.latest_simulation.moment().at;
+        self.trace.timeline.end = self.latest_simulation.moment().at;
         done
     }
 
@@ -374,9 +378,9 @@ impl Playback {
         let fact = trace.facts.next_significant_fact_index(trace.facts.first_fact_index_from_event(from));
         let fact =
             fact.and_then(|at| Some((trace.facts.get(at)?.event, SignificantEventKind::Fact(at as u32))));
-        let marks = trace.story.marks.partition_point(|mark| mark.event < from);
+        let marks = trace.timeline.marks.partition_point(|mark| mark.event < from);
         let mark = trace
-            .story
+            .timeline
             .marks
             .get(marks)
             .map(|mark| (mark.event, SignificantEventKind::Command(marks as u32)));
@@ -399,7 +403,7 @@ impl Playback {
         let fact =
             trace.facts.previous_significant_fact_index(trace.facts.first_fact_index_from_event(before));
         let fact = fact.and_then(|at| trace.facts.get(at)).map(|fact| fact.event);
-        let marks = &trace.story.marks[..trace.story.marks.partition_point(|mark| mark.event < before)];
+        let marks = &trace.timeline.marks[..trace.timeline.marks.partition_point(|mark| mark.event < before)];
         let history = &trace.history[..trace.history.partition_point(|(event, _)| *event < before)];
         let answer = history.iter().rev().find(|(_, step)| matches!(step, HistoryStep::Completed(_)));
         let violations = &trace.violations[..trace.violations.partition_point(|v| v.event < before)];
@@ -504,7 +508,7 @@ pub(crate) fn position_after_events(
     let instant = records.range(..count).rev().take_while(|record| record.at == last.at);
     let after = instant.filter(|record| !matches!(record.kind, EventKind::Command(_))).count();
     let raw = RunPosition { at: last.at, after: after as u32 };
-    let marks = &trace.story.marks;
+    let marks = &trace.timeline.marks;
     let ran = marks.partition_point(|mark| mark.event.0 < count as u64);
     if ran == 0 || marks[ran - 1].at != last.at {
         return raw;

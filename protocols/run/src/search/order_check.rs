@@ -323,7 +323,7 @@ fn guided_options() -> Options {
 
 fn first_of_each_client(requests: &[Command]) -> Vec<Command> {
     let client = |request: &Command| match request {
-        Command::Verb { who, .. } => who.actor(),
+        Command::LabCommand { who, .. } => who.actor(),
         _ => None,
     };
 

@@ -215,7 +215,7 @@ fn add_random_faults(run: &mut Run, rng: &mut KeyedRng) {
                     _ if population.clients > 0 => (vec![first], vec![ActorSelector::Actor(client)]),
                     _ => continue,
                 };
-                schedule(at, Command::CutOneWay { from, to, span });
+                schedule(at, Command::PartitionOneWay { from, to, span });
             }
             // Only one client's requests are lost.
             FaultClass::Loss if population.clients > 0 => {

@@ -333,7 +333,7 @@ pub fn check_run_determinism(run: &Run) -> Result<(), NondeterminismError> {
         && straight.digest() == copied.digest()
         && straight.state_digest() == copied.state_digest()
         && first.facts == second.facts
-        && first.story.operations == second.story.operations;
+        && first.timeline.operations == second.timeline.operations;
     if ends { Ok(()) } else { Err(parted(first.events.len().min(second.events.len()))) }
 }
 

@@ -43,9 +43,9 @@ impl Failure {
 
     /// What is unusual about the message that `event` delivers, if anything.
     pub fn oddity_of(&self, event: EventId) -> Option<Oddity> {
-        let ((id, arrow), arrows) = (self.delivered(event)?, &self.trace.story.arrows);
+        let ((id, arrow), arrows) = (self.delivered(event)?, &self.trace.timeline.arrows);
         let is_lying = |(_, timed, mark): (_, &TimedCommand, &ExecutedCommand)| match timed.command {
-            Command::Lie { who: ActorSelector::Actor(who), span, .. } => {
+            Command::Byzantine { who: ActorSelector::Actor(who), span, .. } => {
                 who == arrow.from
                     && mark.at <= arrow.sent
                     && span.is_none_or(|span| arrow.sent < mark.at + span)

@@ -55,11 +55,11 @@ pub(super) struct Minimal {
 /// When a fault ends by itself. Returns `None` for one that needs a repair, and for any other command.
 pub(super) fn end_of_fault(timed: &TimedCommand) -> Option<Time> {
     match timed.command {
-        Command::Lie { span: None, .. } => Some(Time::MAX),
-        Command::Cut { span, .. }
-        | Command::CutOneWay { span, .. }
+        Command::Byzantine { span: None, .. } => Some(Time::MAX),
+        Command::Partition { span, .. }
+        | Command::PartitionOneWay { span, .. }
         | Command::Pause { span, .. }
-        | Command::Lie { span, .. }
+        | Command::Byzantine { span, .. }
         | Command::Slow { span, .. }
         | Command::Clock { span, .. }
         | Command::Disk { span, .. } => Some(timed.at.at + span?),
@@ -69,7 +69,7 @@ pub(super) fn end_of_fault(timed: &TimedCommand) -> Option<Time> {
 
 /// Whether `command` makes a client send a request.
 pub(super) fn is_request(command: &Command) -> bool {
-    matches!(command, Command::Verb { who: ActorSelector::Actor(actor), .. } if actor.is_client())
+    matches!(command, Command::LabCommand { who: ActorSelector::Actor(actor), .. } if actor.is_client())
 }
 
 /// Pairs each command with whether it is *given*: no fault, and kept in every rerun because other commands depend on it. The

@@ -48,7 +48,7 @@ impl Failure {
 
     /// The run's commands up to the harm that are not [given](with_givens), each with its index and its record in the trace.
     pub fn commands(&self) -> impl Iterator<Item = (usize, &TimedCommand, &ExecutedCommand)> {
-        let marks = self.trace.story.marks.iter().filter(|mark| !mark.by_chaos);
+        let marks = self.trace.timeline.marks.iter().filter(|mark| !mark.by_chaos);
         let all = with_givens(&self.run).zip(marks).enumerate();
         all.filter(|(_, ((_, is_given), mark))| mark.event <= self.harm.event && !is_given)
             .map(|(index, ((timed, _), mark))| (index, timed, mark))
@@ -142,7 +142,7 @@ impl Failure {
     /// The message that `event` delivers.
     pub fn delivered(&self, event: EventId) -> Option<(MessageId, MessageArrow)> {
         let EventKind::Deliver(id) = self.trace.event(event)?.kind else { return None };
-        Some((id, self.trace.story.arrow(id)?))
+        Some((id, self.trace.timeline.arrow(id)?))
     }
 
     /// The messages that are in flight at some time between `from` and `to`, or are sent then.
@@ -151,13 +151,13 @@ impl Failure {
         from: Time,
         to: Time,
     ) -> impl Iterator<Item = (MessageId, MessageArrow)> + Clone {
-        let range = self.trace.story.arrow_indices_between(from, to);
-        range.clone().map(|index| MessageId(index as u64)).zip(self.trace.story.arrows.range(range))
+        let range = self.trace.timeline.arrow_indices_between(from, to);
+        range.clone().map(|index| MessageId(index as u64)).zip(self.trace.timeline.arrows.range(range))
     }
 
     /// The messages that leave in `event`.
     pub fn sent_in(&self, event: EventId) -> impl Iterator<Item = (MessageId, MessageArrow)> + Clone {
-        let (arrows, at) = (&self.trace.story.arrows, self.time_of(event));
+        let (arrows, at) = (&self.trace.timeline.arrows, self.time_of(event));
         let first = arrows.partition_point(|arrow| arrow.sent < at);
         let then = (first as u64..)
             .map(MessageId)
@@ -169,7 +169,7 @@ impl Failure {
     pub fn becomes_leader(&self, actor: ActorId, event: EventId) -> bool {
         let band = self
             .trace
-            .story
+            .timeline
             .lane(actor)
             .and_then(|lane| lane.bands.get(lane.bands.partition_point(|it| it.event < event)));
         band.is_some_and(|it| {
@@ -183,7 +183,7 @@ impl Failure {
         let Self { trace, harm, .. } = self;
         let request = match harm.kind {
             HarmKind::Outage(since) => trace
-                .story
+                .timeline
                 .operations
                 .iter()
                 .find(|it| it.invoked >= since && it.outcome != OperationOutcome::Ok),

@@ -63,7 +63,7 @@ type Loss = (MessageId, MessageArrow, EventId);
 
 /// The messages that commands have cost between `from` and the harm.
 fn losses(failure @ Failure { trace, harm, .. }: &Failure, from: Time) -> Vec<Loss> {
-    let finder = MessageLossCauseFinder::new(&trace.story.sites, &trace.story.marks);
+    let finder = MessageLossCauseFinder::new(&trace.timeline.sites, &trace.timeline.marks);
     let lost =
         failure.sent_between(from, harm.at).filter(|(_, it)| it.end.is_lost() && it.end_event <= harm.event);
     lost.take(MAX_FACTS_READ)
@@ -170,7 +170,7 @@ pub(super) async fn add_faults(
         let facts = identities(&rerun.trace, harm.at + SLACK);
         let first_effect = fault
             .facts_missing_from(&failure.trace, &facts, harm.at)
-            .find(|it| it.matters)
+            .find(|it| it.is_key_event)
             .map(|it| it.event);
         counterfactuals.push(Counterfactual { fault: fault.mark.event, facts, first_effect });
     }
@@ -180,7 +180,11 @@ pub(super) async fn add_faults(
 fn is_repair(command: &Command) -> bool {
     matches!(
         command,
-        Command::Heal(_) | Command::Mend(_) | Command::Restart(_) | Command::Release(_) | Command::Resume(_)
+        Command::Heal(_)
+            | Command::Reconnect(_)
+            | Command::Restart(_)
+            | Command::Release(_)
+            | Command::Resume(_)
     )
 }
 
@@ -191,14 +195,14 @@ fn time_of_repair(failure: &Failure, timed: &TimedCommand, mark: &ExecutedComman
         .commands()
         .filter(|(.., other)| other.event > mark.event && end.is_none_or(|end| other.at < end));
     let repair = later.find(|(_, other, _)| match (fault, &other.command) {
-        (Command::Cut { .. } | Command::CutOneWay { .. }, Command::Mend(which)) => {
+        (Command::Partition { .. } | Command::PartitionOneWay { .. }, Command::Reconnect(which)) => {
             which.as_deref().is_none_or(|it| it == fault)
         }
         (Command::Hold(held), Command::Release(links)) => links == held || *links == LinkSelector::All,
         (Command::Pause { who, .. }, Command::Resume(resumed)) => who == resumed,
         (
-            Command::Cut { .. }
-            | Command::CutOneWay { .. }
+            Command::Partition { .. }
+            | Command::PartitionOneWay { .. }
             | Command::Hold(_)
             | Command::Pause { .. }
             | Command::Slow { .. },
@@ -253,8 +257,9 @@ impl<'a> Fault<'a> {
         );
         let is_paused =
             |band: &ActorStatePeriod| band.event == mark.event && band.state == TimelineActorState::Paused;
-        actors
-            .extend(trace.story.lanes.iter().filter(|it| it.bands.iter().any(is_paused)).map(|it| it.actor));
+        actors.extend(
+            trace.timeline.lanes.iter().filter(|it| it.bands.iter().any(is_paused)).map(|it| it.actor),
+        );
         if actors.is_empty() {
             actors.extend(timed.command.actors().iter().filter_map(ActorSelector::actor));
         }
@@ -314,10 +319,10 @@ impl<'a> Fault<'a> {
         let is_drastic = matches!(
             command,
             Command::Crash { .. }
-                | Command::Cut { .. }
-                | Command::CutOneWay { .. }
+                | Command::Partition { .. }
+                | Command::PartitionOneWay { .. }
                 | Command::Pause { .. }
-                | Command::Lie { .. }
+                | Command::Byzantine { .. }
         );
         let ends = self.lost.iter().flat_map(|(_, it)| [it.from, it.to]).filter(|_| is_drastic);
         let hit = Vec::from_iter(self.actors.iter().copied().chain(ends));
@@ -353,7 +358,8 @@ impl<'a> Fault<'a> {
                 ),
                 (
                     is_hit && at == start
-                        || matches!(command, Command::Verb { .. }) && (start..=start + REACH).contains(&at),
+                        || matches!(command, Command::LabCommand { .. })
+                            && (start..=start + REACH).contains(&at),
                     3,
                 ),
             ])
@@ -425,7 +431,7 @@ impl<'a> Fault<'a> {
             (Command::Pause { span: Some(span), .. }, &[node]) => {
                 format!("{} pauses for {span}", self.name_with_role(trace, node))
             }
-            (Command::Cut { groups, span: None }, &[node, ..])
+            (Command::Partition { groups, span: None }, &[node, ..])
                 if groups.len() <= 2
                     && groups.first().is_some_and(|it| it[..] == [ActorSelector::Actor(node)]) =>
             {
@@ -441,7 +447,7 @@ impl<'a> Fault<'a> {
             (Command::Crash { .. }, Some(at)) if at == self.mark.at => ", and restarts at once".to_owned(),
             (Command::Crash { .. }, Some(at)) => format!(", and is down until {at}"),
             (_, Some(at)) if end_of_fault(self.timed).is_some() => format!(" (cut short at {at})"),
-            (Command::CutOneWay { .. }, Some(at)) => format!(" (until {at})"),
+            (Command::PartitionOneWay { .. }, Some(at)) => format!(" (until {at})"),
             (_, Some(at)) => format!(" until {at}"),
         };
         let is_drop = self.dropped().is_some();
@@ -480,7 +486,8 @@ impl<'a> Fault<'a> {
 
     /// “The leader, n1,” if `node` leads just before the fault, and otherwise “n1”.
     fn name_with_role(&self, trace: &Trace, node: ActorId) -> String {
-        match trace.story.state_period_at(node, Time(self.mark.at.0.saturating_sub(1))).map(|it| it.state) {
+        match trace.timeline.state_period_at(node, Time(self.mark.at.0.saturating_sub(1))).map(|it| it.state)
+        {
             Some(TimelineActorState::Role(role)) if role.rank == RoleCategory::Leader => {
                 format!("the {}, {node},", trace.names().title(NameKind::Role, role.label))
             }
@@ -492,7 +499,7 @@ impl<'a> Fault<'a> {
 /// The crashes before `until` after which a node came back, as the node and the events of its crash and its restart.
 fn restarts(trace: &Trace, until: EventId) -> Vec<(ActorId, EventId, EventId)> {
     let mut all = Vec::new();
-    for lane in &trace.story.lanes {
+    for lane in &trace.timeline.lanes {
         let pairs = lane.bands.windows(2).skip(1).filter(|pair| pair[0].state == TimelineActorState::Down);
         all.extend(
             pairs

@@ -114,10 +114,11 @@ impl Violated {
             // An error in a learner's program says more than the silence that follows it.
             let is_internal = it.violation.operations.is_empty() || has_program && it.id == "progress";
             // A checker can only call another key's or tenant's value unwritten. The lab knows where it came from.
-            let is_vague = anomaly::reads_unwritten_value(&trace.story.operations, &it.violation.operations)
-                && all.iter().any(|other| {
-                    other.violation.event == it.violation.event && other.violation.operations.is_empty()
-                });
+            let is_vague =
+                anomaly::reads_unwritten_value(&trace.timeline.operations, &it.violation.operations)
+                    && all.iter().any(|other| {
+                        other.violation.event == it.violation.event && other.violation.operations.is_empty()
+                    });
             (
                 promised,
                 // The rule that a program says it broke is nearer to the bug than any consequence.
@@ -191,7 +192,7 @@ impl Harm {
         } else if *id == Guarantee::Linearizable.name() && anomaly::find_missed_operation(&proof).is_some() {
             "Stale read".to_owned()
         } else {
-            anomaly::anomaly_name_override(id, &trace.story.operations, &violation.operations)
+            anomaly::anomaly_name_override(id, &trace.timeline.operations, &violation.operations)
                 .map_or_else(|| guarantees::violation_headline(lab, id, &violation.sentence), str::to_owned)
         };
         let sentence = match (lost, &proof[..]) {
@@ -210,7 +211,7 @@ impl Harm {
                 violation.at.since(request.invoked).rounded(),
                 match crate::verdict::blame::commands_that_took_effect(trace, violation.event)
                     .iter()
-                    .any(|it| matches!(it.0, Command::Lie { .. }))
+                    .any(|it| matches!(it.0, Command::Byzantine { .. }))
                 {
                     true => "the network was healthy by then",
                     false => "no fault was active by then",
@@ -248,11 +249,11 @@ impl Harm {
     pub(super) fn churn(run: &Run, trace: &Trace, now: Time) -> Option<Self> {
         let from = Time(now.0.checked_sub(CHURN_PERIOD.0)?);
         let is_disturbed =
-            trace.story.marks.iter().any(|it| (from..=now).contains(&it.at) && !it.is_client_request());
+            trace.timeline.marks.iter().any(|it| (from..=now).contains(&it.at) && !it.is_client_request());
         if is_disturbed || run.lab().write_quorums(&run.parameters).len() != 1 {
             return None;
         }
-        let bands = trace.story.lanes.iter().flat_map(|lane| {
+        let bands = trace.timeline.lanes.iter().flat_map(|lane| {
             lane.bands[lane.bands.partition_point(|band| band.from < from)..]
                 .iter()
                 .take_while(|it| it.from <= now)
@@ -349,7 +350,7 @@ fn operations_concerned(
     trace: &Trace,
     violated @ Violated { id, violation, .. }: &Violated,
 ) -> Vec<OperationId> {
-    let operations = &trace.story.operations;
+    let operations = &trace.timeline.operations;
     let before = &operations[..operations.partition_point(|it| it.invoked_by <= violation.event)];
     let recent = || before.iter().rev().take(MAX_WITNESS_CANDIDATES);
     // The response that reveals a violation is part of it.

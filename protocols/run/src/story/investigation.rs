@@ -38,7 +38,8 @@ pub(super) async fn reproduce(reruns: &mut Reruns, run: &Run, harm: &Harm) -> Op
     // `release c1` is a request in a lab whose clients have one of that name.
     for timed in &mut plain.commands {
         let Command::Release(LinkSelector::Of(who)) = &timed.command else { continue };
-        let request = Command::Verb { verb: "release".into(), who: who.clone(), words: Default::default() };
+        let request =
+            Command::LabCommand { verb: "release".into(), who: who.clone(), words: Default::default() };
         if is_request(&request) && run.lab().check_in(&request, &run.parameters, &[]).is_ok() {
             timed.command = request;
         }

@@ -77,7 +77,7 @@ struct Clue<'a> {
 /// The facts and rules before the harm, newest first. Faults and the clients' requests have beats of their own.
 fn collect_clues<'a>(narrator: &Narrator<'a>, misfire: &Misfire) -> Vec<Clue<'a>> {
     let Failure { trace, harm, .. } = narrator.failure;
-    let operations = trace.story.operations.iter();
+    let operations = trace.timeline.operations.iter();
     let mut of_requests =
         Vec::from_iter(operations.flat_map(|it| [Some(it.invoked_by), it.completed_by]).flatten());
     of_requests.sort_unstable();
@@ -135,7 +135,7 @@ fn consequences(
         subjects_of_facts(&narrator.failure.trace, misfire.event).filter(|_| misfire.subjects.is_empty());
     let subject = narrator.topic.rarest(misfire.subjects.iter().cloned().chain(facts));
     let Some(subject) = subject.filter(|_| !narrator.failure.is_gradual()) else { return Vec::new() };
-    let is_significant = |it: &&Clue<'_>| matches!(&it.source, Source::Fact(fact) if fact.matters);
+    let is_significant = |it: &&Clue<'_>| matches!(&it.source, Source::Fact(fact) if fact.is_key_event);
     let mut kinds =
         SortedSet::from_iter(clues.iter().filter(|it| it.event == misfire.event).map(|it| it.kind));
     let later = clues.iter().rev().filter(|it| it.event > misfire.event && it.subjects.contains(&subject));
@@ -224,7 +224,7 @@ impl<'a> Judge<'a> {
             let facts = subjects_of_facts(trace, firing.event).chain(firing.subjects.iter().cloned());
             let own = Vec::from_iter(facts.filter(|it| narrator.topic.is_distinctive(it)));
             let is_earlier = move |it: &&Clue<'_>| {
-                let is_write = matches!(&it.source, Source::Fact(fact) if fact.matters);
+                let is_write = matches!(&it.source, Source::Fact(fact) if fact.is_key_event);
                 is_write
                     && it.actor == firing.actor
                     && it.event < firing.event
@@ -346,14 +346,14 @@ impl<'a> Judge<'a> {
                 let is_absent = |facts: &Vec<u64>| facts.binary_search(&id).is_err();
                 topic.relevance(&clue.subjects)
                     + total([
-                        (fact.matters, 3),
+                        (fact.is_key_event, 3),
                         (topic.is_reading(fact) && clue.subjects.iter().all(|it| actor_of(it).is_some()), -3),
                         (self.receipts.contains(&event), if self.receipts.len() > 1 { 8 } else { 1 }),
                         (self.with_fix.as_ref().is_some_and(is_absent), 1),
                         (self.counterfactuals.iter().any(|it| it.fault < event && is_absent(&it.facts)), 1),
                         (
                             self.counterfactuals.iter().any(|it| it.first_effect == Some(event))
-                                && fact.matters,
+                                && fact.is_key_event,
                             3,
                         ),
                         // The other half of a conflict, such as the first of two votes in a term.
@@ -431,7 +431,7 @@ pub(super) async fn add_links(
     let judge = Judge::new(narrator, findings, beats, &clues);
     let (mut leaders, mut later_kinds) = (SortedSet::new(), SortedSet::new());
     for clue in &mut clues {
-        let is_election = matches!(&clue.source, Source::Fact(fact) if fact.matters)
+        let is_election = matches!(&clue.source, Source::Fact(fact) if fact.is_key_event)
             && failure.becomes_leader(clue.actor, clue.event);
         clue.score = judge.score(clue, is_election && leaders.insert(clue.actor));
         // Work that never finishes is explained by its last steps.

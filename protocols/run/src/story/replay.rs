@@ -3,7 +3,7 @@
 use super::reruns::Meter;
 use crate::run::Run;
 use sim::ids::{ActorId, EventId};
-use sim::lab::{Running, StopReason};
+use sim::lab::{Simulation, StopReason};
 use sim::rules::RuleFiring;
 use sim::time::{RunPosition, Time};
 use sim::trace::TraceRecorder;
@@ -16,7 +16,7 @@ const EXPLAINED_EVENT_COST: u64 = 3;
 
 /// A simulation that can only move forwards.
 pub(super) struct Replay<'a> {
-    pub simulation: Box<dyn Running>,
+    pub simulation: Box<dyn Simulation>,
     meter: &'a Meter,
     end: RunPosition,
 }

@@ -54,7 +54,7 @@ impl Narrator<'_> {
         let Selection { mut actors, mut messages } = self.select(beats, &marks);
         self.order_lanes(&mut actors, beats);
         messages.order_with(Ord::cmp);
-        let arrows = messages.iter().filter_map(|id| self.failure.trace.story.arrow(*id));
+        let arrows = messages.iter().filter_map(|id| self.failure.trace.timeline.arrow(*id));
         let events = marks.iter().flat_map(|mark| mark.target.events.iter().copied());
         let since = arrows.map(|arrow| arrow.sent_by).chain(events).min()?;
 
@@ -81,7 +81,7 @@ impl Narrator<'_> {
         }
 
         let is_from_step = |id: MessageId| {
-            let sent_by = failure.trace.story.arrow(id).map(|arrow| self.deciding_event(arrow.sent_by));
+            let sent_by = failure.trace.timeline.arrow(id).map(|arrow| self.deciding_event(arrow.sent_by));
             beats.iter().any(|beat| Some(beat.event) == sent_by)
         };
         let is_connected = |beat: &Beat| self.causes(beat.event).take(MAX_HOPS).any(is_from_step);
@@ -97,7 +97,7 @@ impl Narrator<'_> {
 
         let mut faults = beats.iter().flat_map(|beat| &beat.faults);
         let Some(groups) = faults.find_map(|timed| match &timed.command {
-            Command::Cut { groups, .. } => Some(groups),
+            Command::Partition { groups, .. } => Some(groups),
             _ => None,
         }) else {
             return;
@@ -105,7 +105,9 @@ impl Narrator<'_> {
 
         let side_of = |actor: ActorId| {
             let includes = |selector: &ActorSelector| match selector {
-                ActorSelector::Site(site) => self.failure.trace.story.sites.members_of(site).contains(&actor),
+                ActorSelector::Site(site) => {
+                    self.failure.trace.timeline.sites.members_of(site).contains(&actor)
+                }
                 other => other.actor() == Some(actor),
             };
             groups.iter().position(|group| group.iter().any(includes))
@@ -132,7 +134,7 @@ impl Narrator<'_> {
             }
             // A command happens on no lane, so its mark goes to the actor that it strikes.
             Some(EventKind::Command(_)) => {
-                let has_lane = |actor: &ActorId| self.failure.trace.story.lane(*actor).is_some();
+                let has_lane = |actor: &ActorId| self.failure.trace.timeline.lane(*actor).is_some();
                 Target { actors: beat.actors.iter().copied().filter(has_lane).take(1).collect(), ..event }
             }
             _ => event,
@@ -157,7 +159,7 @@ impl Narrator<'_> {
 
         let reported_fact = || {
             let facts = trace.facts.iter_for_event(beat.event).filter(|fact| !fact.is_from_kernel());
-            facts.rev().max_by_key(|fact| fact.matters).map(|fact| fact.name)
+            facts.rev().max_by_key(|fact| fact.is_key_event).map(|fact| fact.name)
         };
         let fact = beat.fact.or_else(|| {
             // The diagram labels a request itself, and a program's facts are only its log.
@@ -196,7 +198,7 @@ impl Narrator<'_> {
         // One of the messages that a lasting fault cost stands for all, and preferably one that needs no further lane.
         for beat in &beats {
             let has_lane = |id: &&MessageId| {
-                trace.story.arrow(**id).is_some_and(|arrow| selection.actors.contains(&arrow.to))
+                trace.timeline.arrow(**id).is_some_and(|arrow| selection.actors.contains(&arrow.to))
             };
             if let Some(id) = beat.messages.iter().find(has_lane).or(beat.messages.first()) {
                 self.add_message(&mut selection, *id);
@@ -216,7 +218,7 @@ impl Narrator<'_> {
 
     /// The messages around `beats`, most useful first, in groups that make sense only as a whole.
     fn context(&self, beats: &[&Beat]) -> Vec<Vec<MessageId>> {
-        let arrow = |id: &MessageId| self.failure.trace.story.arrow(*id);
+        let arrow = |id: &MessageId| self.failure.trace.timeline.arrow(*id);
         let is_told = |event: EventId| beats.iter().any(|beat| beat.event == event);
         let last = beats.iter().map(|beat| beat.event).fold(self.failure.harm.event, EventId::max);
 
@@ -269,7 +271,8 @@ impl Narrator<'_> {
     }
 
     fn add_message(&self, selection: &mut Selection, id: MessageId) {
-        if let Some(arrow) = self.failure.trace.story.arrow(id).filter(|_| !selection.messages.contains(&id))
+        if let Some(arrow) =
+            self.failure.trace.timeline.arrow(id).filter(|_| !selection.messages.contains(&id))
         {
             selection.messages.push(id);
             selection.add_actor(arrow.from);
@@ -289,14 +292,14 @@ impl Selection {
 /// What a fault is called beside its mark. The diagram itself names a fault that lasts, and shows a loss.
 pub(super) fn fault_label(command: &Command) -> Option<&'static str> {
     Some(match command {
-        Command::Mend(_) | Command::Heal(_) => "Healed",
+        Command::Reconnect(_) | Command::Heal(_) => "Healed",
         Command::Crash { .. } => "Crash",
         Command::Restart(_) => "Restart",
         Command::Resume(_) => "Resumes",
         Command::Delay { .. } => "Delayed",
         Command::Deliver(_) => "Delivered",
         Command::Duplicate(_) => "Duplicated",
-        Command::Bend { .. } => "Tampered with",
+        Command::Tamper { .. } => "Tampered with",
         Command::Release(_) => "Messages released",
         Command::Fire { .. } => "Timer fires early",
         _ => return None,

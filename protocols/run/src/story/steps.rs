@@ -165,15 +165,15 @@ fn necessary_requests<'a>(failure: &'a Failure, minimal: &Run) -> Vec<Request<'a
     let Failure { run, trace, .. } = failure;
     let (mut matched, mut requests) = (Vec::new(), Vec::new());
     for (_, timed, mark) in failure.commands().filter(|(_, it, _)| is_request(&it.command)) {
-        let Command::Verb { who: ActorSelector::Actor(client), .. } = timed.command else { continue };
-        let first = trace.story.operations.partition_point(|operation| operation.invoked_by < mark.event);
+        let Command::LabCommand { who: ActorSelector::Actor(client), .. } = timed.command else { continue };
+        let first = trace.timeline.operations.partition_point(|operation| operation.invoked_by < mark.event);
         // A busy client sends the request later.
         let is_it = |it: &&OperationRecord| {
             let is_same =
                 || run.lab().by_hand(it).is_some_and(|text| text.split(' ').next() == Some(&mark.word));
             it.client == client && !matched.contains(&it.id) && (it.invoked == mark.at || is_same())
         };
-        let operation = trace.story.operations[first..].iter().take(MAX_QUEUED_REQUESTS).find(is_it);
+        let operation = trace.timeline.operations[first..].iter().take(MAX_QUEUED_REQUESTS).find(is_it);
         matched.extend(operation.map(|it| it.id));
         requests.extend(minimal.commands.contains(timed).then_some((timed, mark, operation)));
     }
@@ -229,8 +229,10 @@ impl<'a> Narrator<'a> {
             let clause = format!("{} sends the request “{}”", operation.client, operation.label);
             return Beat::new(operation.invoked_by, Purpose::Request, clause);
         };
-        let own =
-            trace.facts.iter_for_event(event).find(|fact| fact.matters && fact.actor == operation.client);
+        let own = trace
+            .facts
+            .iter_for_event(event)
+            .find(|fact| fact.is_key_event && fact.actor == operation.client);
         let clause = describe_transaction(operation).or(own.map(|it| it.sentence.to_string()));
         let mut clause = clause.unwrap_or_else(|| describe_outcome(operation, trace.names()));
         clause.extend(self.failure.outlives_its_sender(event).then_some(" (sent before the crash)"));
@@ -308,8 +310,11 @@ impl<'a> Narrator<'a> {
         let has_no_data = |it: &OperationRecord| {
             it.is_ok() && it.key.is_empty() && it.input.is_empty() && it.output.is_empty()
         };
-        let next =
-            trace.story.operations.iter().find(|it| it.client == operation.client && it.id > operation.id)?;
+        let next = trace
+            .timeline
+            .operations
+            .iter()
+            .find(|it| it.client == operation.client && it.id > operation.id)?;
         let is_release = has_no_data(operation) && has_no_data(next) && next.function != operation.function;
         (is_release && next.invoked_by < harm.event && self.told_requests().all(|it| it.id != next.id))
             .then_some(next)
@@ -363,7 +368,7 @@ impl<'a> Narrator<'a> {
         let facts = trace.facts.iter_for_event(harm.event).filter(|fact| !fact.is_from_kernel());
         let best = facts.rev().max_by_key(|fact| {
             (
-                self.topic.relevance(&fact.subjects()) + 4 * i32::from(fact.matters),
+                self.topic.relevance(&fact.subjects()) + 4 * i32::from(fact.is_key_event),
                 self.topic.agreement(&fact.subjects()),
             )
         })?;
@@ -388,7 +393,7 @@ impl<'a> Narrator<'a> {
             let own = self.failure.trace.event(beat.event).and_then(|record| record.actor);
             let mut actors = Vec::new();
             for actor in
-                own.iter().chain(&beat.actors).filter(|it| self.failure.trace.story.lane(**it).is_some())
+                own.iter().chain(&beat.actors).filter(|it| self.failure.trace.timeline.lane(**it).is_some())
             {
                 actors.extend((!actors.contains(actor)).then_some(*actor));
             }
@@ -442,7 +447,7 @@ impl<'a> Narrator<'a> {
         ids.dedup();
         let explainer = TraceExplainer::new(trace);
         let message = |id: MessageId| {
-            let arrow = trace.story.arrow(id)?;
+            let arrow = trace.timeline.arrow(id)?;
             let witness = self.witnesses.iter().find(|it| self.request_of(it) == Some(id));
             let answered = self.witnesses.iter().find(|it| it.completed_by == Some(arrow.end_event));
             let label = witness.map(|it| it.label.to_string()).or(answered.map(|it| it.result_label()));
@@ -451,7 +456,7 @@ impl<'a> Narrator<'a> {
                 from: arrow.from,
                 to: arrow.to,
                 label: label.unwrap_or_else(|| explainer.message_type_title(&arrow).into_owned()),
-                is_request: arrow.asks,
+                is_request: arrow.is_request,
                 is_lost: arrow.end.is_lost(),
             })
         };

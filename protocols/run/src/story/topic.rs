@@ -135,7 +135,7 @@ impl Topic {
         self.actors.extend(trace.event(event).and_then(|record| record.actor).filter(|_| !is_arbitrary));
         self.add(reported, if named.is_empty() { CENTRAL } else { RELATED });
         // Every read has the same label.
-        let reads = trace.story.operations.iter().filter(|it| it.input.is_empty());
+        let reads = trace.timeline.operations.iter().filter(|it| it.input.is_empty());
         let labels = SortedSet::from_iter(reads.map(|it| Subject::Text(it.label.clone())));
         self.add(named.into_iter().filter(|it| !labels.contains(it)), CENTRAL);
     }
@@ -156,7 +156,7 @@ impl Topic {
 
     /// Whether `fact` is a mere reading, such as the length of a queue.
     pub fn is_reading(&self, fact: &FactRecord<'_>) -> bool {
-        !fact.matters && !self.is_central(&fact.subjects())
+        !fact.is_key_event && !self.is_central(&fact.subjects())
     }
 
     /// Whether `subject` picks out one thing among many.

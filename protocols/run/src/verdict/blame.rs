@@ -164,7 +164,7 @@ fn attribute_among(
     let claim = term.or(terms.first()).map(|term| &term.claimed_by_lab);
     let commands = commands_that_took_effect(trace, after);
     let unsupported = |(command, _): &(Command, &ExecutedCommand)| {
-        let Command::Verb { verb, words, .. } = command else { return None };
+        let Command::LabCommand { verb, words, .. } = command else { return None };
         let reason = lab.unsupported_request(&run.parameters, verb, words)?;
         Some(ViolationCause::NotPromised {
             sentence: format!("Not guaranteed after an unsupported request: {reason}."),
@@ -176,7 +176,7 @@ fn attribute_among(
             run.parameters.get("assumptions") == Some(sim::lab::parameter::ParameterValue::Switch(false));
         let (_, mark) = commands
             .iter()
-            .find(|(command, _)| !matches!(command, Command::Verb { .. } | Command::Set { .. }))?;
+            .find(|(command, _)| !matches!(command, Command::LabCommand { .. } | Command::Set { .. }))?;
         is_unenforced.then(|| ViolationCause::Outside {
             command: mark.text.clone(),
             event: mark.event,
@@ -241,7 +241,7 @@ pub(crate) fn invariant_guarantee_statuses_at(
 
 /// Whether a guarantee applies only after all faults have healed, as liveness does.
 pub(crate) fn guarantee_applies_only_after_healing(lab: &dyn Lab, guarantee: &str) -> bool {
-    guarantee == "progress" || lab.once_mended().contains(&guarantee)
+    guarantee == "progress" || lab.after_healing().contains(&guarantee)
 }
 
 /// Returns the commands in the first `event_count` events, leaving out no-ops such as restarting a running node. Each parsed
@@ -252,12 +252,12 @@ pub(crate) fn commands_that_took_effect(
     event_count: EventId,
 ) -> Vec<(Command, &ExecutedCommand)> {
     let lateness = |mark: &ExecutedCommand| moves::record(trace, mark.event)?.lateness;
-    let marks = trace.story.marks.iter().filter(|mark| mark.event < event_count);
+    let marks = trace.timeline.marks.iter().filter(|mark| mark.event < event_count);
     let marks = marks.filter(|mark| !mark.nothing_to_do || lateness(mark).is_some());
     let marks = marks.filter(|mark| &*mark.word != "drop" || !is_part_of_crash(trace, mark));
     let mut commands = Vec::new();
     for (command, mark) in
-        sim::environment::sites::expand_sites_in_recorded_commands(&trace.story.sites, marks)
+        sim::environment::sites::expand_sites_in_recorded_commands(&trace.timeline.sites, marks)
     {
         let is_ordering = moves::only_chooses_order(&command) && moves::record(trace, mark.event).is_some();
         if !is_ordering && !mark.nothing_to_do {
@@ -306,13 +306,15 @@ fn is_part_of_crash(trace: &Trace, mark: &ExecutedCommand) -> bool {
     else {
         return false;
     };
-    let mut arrows = trace.story.arrows.range(usize::try_from(message.0).unwrap_or(usize::MAX)..).peekable();
+    let mut arrows =
+        trace.timeline.arrows.range(usize::try_from(message.0).unwrap_or(usize::MAX)..).peekable();
     let Some(&first) = arrows.peek().filter(|arrow| arrow.sent == mark.at) else { return false };
     let crashes_sender = |other: &ExecutedCommand| {
         !other.nothing_to_do
             && matches!(other.command(), Some(Command::Crash { who: ActorSelector::Actor(who), .. }) if who == first.from)
     };
-    let later = &trace.story.marks[trace.story.marks.partition_point(|other| other.event <= mark.event)..];
+    let later =
+        &trace.timeline.marks[trace.timeline.marks.partition_point(|other| other.event <= mark.event)..];
     later.iter().take_while(|other| other.at == mark.at).any(crashes_sender)
         && arrows.take_while(|arrow| arrow.sent_by == first.sent_by).all(|arrow| arrow.ended == mark.at)
 }
@@ -327,7 +329,8 @@ pub(crate) fn find_command_outside_fault_model(
     checked_guarantees: &[GuaranteeToCheck],
     commands: &[(Command, &ExecutedCommand)],
 ) -> Option<ViolationCause> {
-    let (fault, mark) = first_command_outside(run, &claim.stands, guarantee, checked_guarantees, commands)?;
+    let (fault, mark) =
+        first_command_outside(run, &claim.tolerates, guarantee, checked_guarantees, commands)?;
     let outside_lab = first_command_outside_lab_model(run, claim, guarantee, checked_guarantees, commands);
     let model =
         if outside_lab.is_some_and(|other| other.event == mark.event) { "the" } else { "this guarantee's" };
@@ -358,7 +361,7 @@ pub(crate) fn first_command_outside_lab_model<'a>(
         }
     }
 
-    tolerated.extend(claim.stands.iter().cloned());
+    tolerated.extend(claim.tolerates.iter().cloned());
     first_command_outside(run, &tolerated, guarantee, checked_guarantees, commands).map(|(_, mark)| *mark)
 }
 
@@ -378,7 +381,7 @@ fn first_command_outside<'a, 'b>(
     let lab = run.lab();
     let claimed = checked_guarantees.iter().filter(|term| term.not_guaranteed_reason.is_none());
     let elsewhere =
-        claimed.flat_map(|term| &term.claimed_by_lab.stands).filter(|class| !tolerated.contains(class));
+        claimed.flat_map(|term| &term.claimed_by_lab.tolerates).filter(|class| !tolerated.contains(class));
     let word = |class: &FaultClass| match class {
         FaultClass::Verb(text) => text.split(' ').next(),
         _ => None,
@@ -390,7 +393,7 @@ fn first_command_outside<'a, 'b>(
     // Byzantine behaviour that no claim tolerates.
     let beyond = lab.lies_beyond(&run.parameters);
     let is_beyond = |command: &Command| match command {
-        Command::Lie { how, .. } | Command::Bend { how, .. } => beyond.contains(&&**how),
+        Command::Byzantine { how, .. } | Command::Tamper { how, .. } => beyond.contains(&&**how),
         _ => false,
     };
     let never = |command: &Command| is_late(command) || is_beyond(command);
@@ -404,7 +407,7 @@ pub(crate) fn injected_bugs_enabled_up_to(
     trace: &Trace,
     event: EventId,
 ) -> Vec<&'static sim::lab::Pothole> {
-    let marks = trace.story.marks.iter().filter(|mark| mark.event <= event && &*mark.word == "set");
+    let marks = trace.timeline.marks.iter().filter(|mark| mark.event <= event && &*mark.word == "set");
     let set: Vec<Command> = marks.filter_map(ExecutedCommand::command).collect();
     // For each `set` command on this pothole, whether it enabled the pothole.
     let times_set = |id: &str| {
@@ -449,12 +452,13 @@ fn first_untolerated_command<'a, 'b>(
 ) -> Option<&'b (Command, &'a ExecutedCommand)> {
     let mut byzantine: Vec<&ActorSelector> = Vec::new();
     for entry @ (command, _) in commands {
-        if let Command::Lie { who, .. } = command
+        if let Command::Byzantine { who, .. } = command
             && !byzantine.contains(&who)
         {
             byzantine.push(who);
         }
-        let ordered = matches!(command, Command::Verb { verb, .. } if excluded_verbs.contains(&&**verb));
+        let ordered =
+            matches!(command, Command::LabCommand { verb, .. } if excluded_verbs.contains(&&**verb));
         if ordered
             || is_never_tolerated(command)
             || !is_command_tolerated(command, tolerated, byzantine.len())
@@ -479,8 +483,8 @@ pub(crate) fn is_command_tolerated(
             .any(|class| matches!(class, FaultClass::Lies { limit } if count <= usize::from(*limit)))
     };
     match command {
-        Command::Cut { .. } => has(FaultClass::Partition),
-        Command::CutOneWay { .. } => has(FaultClass::OneWayPartition),
+        Command::Partition { .. } => has(FaultClass::Partition),
+        Command::PartitionOneWay { .. } => has(FaultClass::OneWayPartition),
         Command::Crash { .. } => has(FaultClass::Crash),
         Command::Pause { .. } => has(FaultClass::Pause),
         Command::Slow { factor, .. } => *factor <= 1 || has(FaultClass::SlowNode),
@@ -495,8 +499,8 @@ pub(crate) fn is_command_tolerated(
             DiskFaultOrRepair::Wipe | DiskFaultOrRepair::CorruptLatestDurableWrite => has(FaultClass::WipedDisk),
             DiskFaultOrRepair::Healthy => true,
         },
-        Command::Lie { how, .. } => &**how == "off" || lies(byzantine_count),
-        Command::Bend { .. } => lies(1),
+        Command::Byzantine { how, .. } => &**how == "off" || lies(byzantine_count),
+        Command::Tamper { .. } => lies(1),
         Command::Link { quality: Some(quality), .. } => {
             (quality.loss.unwrap_or(0) == 0 || has(FaultClass::Loss))
                 && (quality.duplicate.unwrap_or(0) == 0 || has(FaultClass::Duplication))
@@ -509,16 +513,16 @@ pub(crate) fn is_command_tolerated(
         Command::Deliver(_) => has(FaultClass::Reordering) || has(FaultClass::Delay),
         Command::Duplicate(_) => has(FaultClass::Duplication),
         // Repairs are not faults, and neither are early timers, parameter changes and requests.
-        Command::Mend(_)
+        Command::Reconnect(_)
         | Command::Restart(_)
         | Command::Resume(_)
         | Command::Link { quality: None, .. }
         | Command::Release(_)
         | Command::Fire { .. }
         | Command::Set { .. }
-        | Command::Redraw(_)
+        | Command::Reseed(_)
         | Command::Heal(_)
         | Command::Site { .. }
-        | Command::Verb { .. } => true,
+        | Command::LabCommand { .. } => true,
     }
 }

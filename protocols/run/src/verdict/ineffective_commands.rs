@@ -64,7 +64,7 @@ pub(crate) fn incomplete_commands(trace: &Trace, event_count: EventId) -> Vec<In
             Some(_) => return None,
             None => (IncompleteStatus::Unfinished, describe_open_goal(trace, goal, event_count)),
         };
-        let issued = IneffectiveCommand::new(trace.story.marks.get(goal.mark)?, why);
+        let issued = IneffectiveCommand::new(trace.timeline.marks.get(goal.mark)?, why);
         Some((goal.mark, IncompleteCommand { issued, status }))
     }));
     // A command fails as soon as one of its goals does.
@@ -75,7 +75,7 @@ pub(crate) fn incomplete_commands(trace: &Trace, event_count: EventId) -> Vec<In
 
 /// Says what is missing, and whether the actor that was given the command has crashed since.
 fn describe_open_goal(trace: &Trace, goal: &CommandGoal, event_count: EventId) -> String {
-    let mut bands = trace.story.lane(goal.actor).into_iter().flat_map(|lane| &lane.bands);
+    let mut bands = trace.timeline.lane(goal.actor).into_iter().flat_map(|lane| &lane.bands);
     let since = goal.since.0..event_count;
     match bands.find(|band| since.contains(&band.event) && matches!(band.state, TimelineActorState::Down)) {
         Some(down) => format!("{}, and {} crashed at {}", goal.missing, goal.actor, down.from),
@@ -91,7 +91,7 @@ pub(crate) fn ineffective_commands(
     now: RunPosition,
     has_run_ended: bool,
 ) -> Vec<IneffectiveCommand> {
-    let marks = trace.story.marks.iter().filter(|mark| mark.nothing_to_do && !mark.by_chaos);
+    let marks = trace.timeline.marks.iter().filter(|mark| mark.nothing_to_do && !mark.by_chaos);
     let found_nothing = marks
         .filter(|mark| mark.at <= now.at)
         .map(|mark| IneffectiveCommand::new(mark, mark.why.to_string()));
@@ -104,7 +104,7 @@ pub(crate) fn ineffective_commands(
         why: describe_run_ended_reason(run, now.at),
     });
     let declined = trace.command_goals().iter().filter_map(|goal| {
-        let mark = trace.story.marks.get(goal.mark)?;
+        let mark = trace.timeline.marks.get(goal.mark)?;
         let why = match goal.end.as_ref().filter(|(_, at, _)| *at <= now.at)? {
             (.., GoalOutcome::Refused(why)) => why.clone(),
             // The goal that is set with the command ends at the event that handles it.

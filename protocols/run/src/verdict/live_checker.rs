@@ -418,7 +418,8 @@ impl LiveChecker {
             .and_then(|last| self.response_count_by_history_index.get(last))
             .copied()
             .unwrap_or(0);
-        let invoked = trace.story.operations.partition_point(|operation| operation.invoked_by < event_count);
+        let invoked =
+            trace.timeline.operations.partition_point(|operation| operation.invoked_by < event_count);
         let (answered, open) =
             (u64::from(answered), invoked as u64 - u64::from(answered).min(invoked as u64));
         let judges = self

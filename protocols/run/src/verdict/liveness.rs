@@ -28,7 +28,7 @@ pub(crate) fn first_liveness_violation(
             terms.map(|term| term.claimed_by_lab).find(|earlier| earlier.guarantee == claim.guarantee)?;
         (earlier.within < claim.within).then(|| first_stall_that_counts(run, trace, &earlier, mark.at))?
     };
-    let mut changes = trace.story.marks.iter().filter(|mark| &*mark.word == "set" && mark.at <= now);
+    let mut changes = trace.timeline.marks.iter().filter(|mark| &*mark.word == "set" && mark.at <= now);
     changes.find_map(before_change).or_else(|| first_stall_that_counts(run, trace, claim, now))
 }
 
@@ -91,7 +91,7 @@ fn first_stall(
 ) -> Option<GuaranteeViolation> {
     let max_wait = claim.within?;
     // Nobody is waiting in a run that has been stopped.
-    let now = if trace.lab_error(EventId(u64::MAX)).is_some() { now.min(trace.story.end) } else { now };
+    let now = if trace.lab_error(EventId(u64::MAX)).is_some() { now.min(trace.timeline.end) } else { now };
     let mut periods = without_move_mode(trace, healthy_periods(trace, claim, now)).into_iter();
     periods
         .find_map(|(healed_at, until)| first_stalled_operation(trace, healed_at, until, max_wait, is_judged))
@@ -100,8 +100,9 @@ fn first_stall(
 /// The requests that liveness does not cover, each with a sentence that says why.
 fn exempt_requests(run: &Run, trace: &Trace) -> BTreeMap<OperationId, String> {
     let mut queues: BTreeMap<ActorId, VecDeque<(EventId, Option<String>)>> = BTreeMap::new();
-    for mark in trace.story.marks.iter().filter(|mark| !mark.nothing_to_do && mark.is_client_request()) {
-        if let Some(command @ Command::Verb { who: ActorSelector::Actor(client), .. }) = &mark.command() {
+    for mark in trace.timeline.marks.iter().filter(|mark| !mark.nothing_to_do && mark.is_client_request()) {
+        if let Some(command @ Command::LabCommand { who: ActorSelector::Actor(client), .. }) = &mark.command()
+        {
             queues.entry(*client).or_default().push_back((mark.event, exemption(run, *client, command)));
         }
     }
@@ -116,13 +117,13 @@ fn exempt_requests(run: &Run, trace: &Trace) -> BTreeMap<OperationId, String> {
         let (_, reason) = queue.pop_front_if(|(issued, _)| *issued <= operation.invoked_by)?;
         Some((operation.id, reason?))
     };
-    trace.story.operations.iter().filter_map(reason_for).collect()
+    trace.timeline.operations.iter().filter_map(reason_for).collect()
 }
 
 /// Why liveness does not cover `request`, if it does not.
 fn exemption(run: &Run, client: ActorId, request: &Command) -> Option<String> {
     let (lab, parameters) = (run.lab(), &run.parameters);
-    let Command::Verb { verb, words, .. } = request else { return None };
+    let Command::LabCommand { verb, words, .. } = request else { return None };
 
     // A program's clients never try another node. The user's own program may support any request.
     if lab.code(parameters).is_some() {
@@ -135,7 +136,7 @@ fn exemption(run: &Run, client: ActorId, request: &Command) -> Option<String> {
     // without, such as the recipient of a transfer, does not pin it.
     let (arguments, Some(node)) = sim::client::strip_target_node_argument(words).ok()? else { return None };
     let mut unpinned = request.clone();
-    if let Command::Verb { words, .. } = &mut unpinned {
+    if let Command::LabCommand { words, .. } = &mut unpinned {
         *words = arguments.into();
     }
     lab.check(&unpinned, parameters).ok()?;
@@ -147,7 +148,7 @@ fn exemption(run: &Run, client: ActorId, request: &Command) -> Option<String> {
 /// Removes the time in move mode from `periods`, because the user then decides how long a client waits.
 fn without_move_mode(trace: &Trace, mut periods: Vec<(Time, Time)>) -> Vec<(Time, Time)> {
     let switches = trace
-        .story
+        .timeline
         .marks
         .iter()
         .filter(|mark| &*mark.word == sim::command::moves::KEYWORD && !mark.nothing_to_do);
@@ -172,7 +173,7 @@ fn without_move_mode(trace: &Trace, mut periods: Vec<(Time, Time)>) -> Vec<(Time
 /// Whether no fault is active after the first `event_count` events. Byzantine faults are ignored, because a lab may tolerate them
 /// forever.
 pub(crate) fn are_all_faults_healed(trace: &Trace, event_count: EventId) -> bool {
-    let marks = &trace.story.marks;
+    let marks = &trace.timeline.marks;
     let upto = marks.partition_point(|mark| mark.event < event_count);
     let breaks = |mark: &&ExecutedCommand| {
         &*mark.word != "set"
@@ -189,7 +190,7 @@ pub(crate) fn are_all_faults_healed(trace: &Trace, event_count: EventId) -> bool
                 CommandEffectOnClusterHealth::HealsNodes(_)
             )
     };
-    let whole = trace.story.whole.iter().any(|(event, _)| *event >= broken && *event < event_count);
+    let whole = trace.timeline.whole.iter().any(|(event, _)| *event >= broken && *event < event_count);
     whole || marks[..upto].iter().rev().any(|mark| heals(&mark))
 }
 
@@ -200,14 +201,14 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
     let mut stretches: Vec<(Time, Time)> = Vec::new();
     let mut since = Some(Time::ZERO);
     let mut over = Time::ZERO;
-    let nodes = trace.story.lanes.iter().filter(|lane| lane.actor.is_node()).count();
-    let liars = claim.stands.iter().find_map(|class| match class {
+    let nodes = trace.timeline.lanes.iter().filter(|lane| lane.actor.is_node()).count();
+    let liars = claim.tolerates.iter().find_map(|class| match class {
         FaultClass::Lies { limit } => Some(usize::from(*limit)),
         _ => None,
     });
     // The faulty nodes in a period are those that were not healed, plus the healed ones that are Byzantine.
     let (mut healed, mut lying): (Vec<ActorSelector>, Vec<ActorSelector>) = Default::default();
-    let mut whole = trace.story.whole.iter().filter(|(_, at)| *at <= now).peekable();
+    let mut whole = trace.timeline.whole.iter().filter(|(_, at)| *at <= now).peekable();
     let mut mended_before = |event: EventId| {
         let mut last = None;
         while let Some((_, at)) = whole.next_if(|(of, _)| *of < event) {
@@ -215,7 +216,7 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
         }
         last
     };
-    for mark in trace.story.marks.iter().filter(|mark| mark.at <= now) {
+    for mark in trace.timeline.marks.iter().filter(|mark| mark.at <= now) {
         if let Some(at) = mended_before(mark.event) {
             since.get_or_insert(at.max(over));
             (healed, lying) = Default::default();
@@ -268,13 +269,13 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
 /// duration is the command's last argument, such as `2s` in `surge c1 16x 2s`. Returns `None` for any other command, or if
 /// `claim` does not tolerate the fault.
 fn self_healing_fault_end_time(executed: &ExecutedCommand, claim: &GuaranteeClaim) -> Option<Time> {
-    let Some(Command::Verb { verb, words, .. }) = executed.command() else { return None };
+    let Some(Command::LabCommand { verb, words, .. }) = executed.command() else { return None };
     let of_chaos = |fault: &FaultClass| match fault {
         FaultClass::Verb(text) => text.split(' ').next() == Some(&*verb),
         _ => false,
     };
     let span: Span = words.last()?.parse().ok()?;
-    claim.stands.iter().any(of_chaos).then(|| executed.at + span)
+    claim.tolerates.iter().any(of_chaos).then(|| executed.at + span)
 }
 
 enum CommandEffectOnClusterHealth {
@@ -306,19 +307,21 @@ fn command_health_effect(
         Some(Command::Heal(who)) if who.is_empty() || (allows_partial_heal && who.len() * 2 > node_count) => {
             CommandEffectOnClusterHealth::HealsNodes(who)
         }
-        Some(Command::Lie { how, .. }) if &*how == "off" => {
+        Some(Command::Byzantine { how, .. }) if &*how == "off" => {
             CommandEffectOnClusterHealth::NeitherHarmsNorHeals
         }
         // A site may hold more Byzantine nodes than the lab tolerates.
-        Some(Command::Lie { who: ActorSelector::Site(_), .. }) => CommandEffectOnClusterHealth::InjectsFault,
-        Some(Command::Lie { who, .. }) => CommandEffectOnClusterHealth::MakesByzantine(who),
+        Some(Command::Byzantine { who: ActorSelector::Site(_), .. }) => {
+            CommandEffectOnClusterHealth::InjectsFault
+        }
+        Some(Command::Byzantine { who, .. }) => CommandEffectOnClusterHealth::MakesByzantine(who),
         Some(
             Command::Heal(_)
-            | Command::Mend(_)
+            | Command::Reconnect(_)
             | Command::Restart(_)
             | Command::Resume(_)
             | Command::Release(_)
-            | Command::Redraw(_)
+            | Command::Reseed(_)
             | Command::Site { .. }
             | Command::Apart { .. }
             | Command::Deliver(_),
@@ -329,10 +332,10 @@ fn command_health_effect(
         Some(Command::Link { quality: None, .. } | Command::Slow { factor: 0 | 1, .. }) => {
             CommandEffectOnClusterHealth::NeitherHarmsNorHeals
         }
-        Some(Command::Verb { who: ActorSelector::Actor(who), .. }) if who.is_client() => {
+        Some(Command::LabCommand { who: ActorSelector::Actor(who), .. }) if who.is_client() => {
             CommandEffectOnClusterHealth::NeitherHarmsNorHeals
         }
-        Some(Command::Verb { .. }) => CommandEffectOnClusterHealth::RestartsLivenessDeadline,
+        Some(Command::LabCommand { .. }) => CommandEffectOnClusterHealth::RestartsLivenessDeadline,
         _ => CommandEffectOnClusterHealth::InjectsFault,
     }
 }
@@ -348,13 +351,13 @@ fn first_stalled_operation(
     is_judged: &dyn Fn(&OperationRecord) -> bool,
 ) -> Option<GuaranteeViolation> {
     let mut answers: BTreeMap<ActorId, Vec<Time>> = BTreeMap::new();
-    for operation in trace.story.operations.iter().filter(|o| has_definite_response(o)) {
+    for operation in trace.timeline.operations.iter().filter(|o| has_definite_response(o)) {
         if let Some(at) = operation.completed.filter(|at| *at >= healed_at && *at <= until) {
             answers.entry(operation.client).or_default().push(at);
         }
     }
     answers.values_mut().for_each(|times| times.sort_unstable());
-    for (operation_index, operation) in trace.story.operations.iter().enumerate() {
+    for (operation_index, operation) in trace.timeline.operations.iter().enumerate() {
         let from = operation.invoked.max(healed_at);
         if from + max_wait > until
             || operation.completed.is_some_and(|at| at < healed_at)
@@ -404,7 +407,7 @@ fn deadline_excluding_pauses(
     max_wait: Span,
     is_judged: &dyn Fn(&OperationRecord) -> bool,
 ) -> Option<Time> {
-    let (first, later) = trace.story.operations[operation_index..].split_first()?;
+    let (first, later) = trace.timeline.operations[operation_index..].split_first()?;
     let by_hand = |operation: &OperationRecord| {
         trace.event(operation.invoked_by).is_some_and(|event| event.kind == EventKind::LabCommand)
     };
@@ -448,9 +451,9 @@ mod tests {
     fn healthy_periods_of(stands: &[FaultClass], marks: &[(u64, &str)]) -> Vec<(u64, u64)> {
         let within = Some(Span::secs(1));
         let claim =
-            GuaranteeClaim { guarantee: "progress", stands: stands.to_vec(), within, partial_heal: false };
+            GuaranteeClaim { guarantee: "progress", tolerates: stands.to_vec(), within, partial_heal: false };
         let mut trace = Trace::default();
-        trace.story.marks = marks.iter().map(|(at, text)| mark(*at, text)).collect();
+        trace.timeline.marks = marks.iter().map(|(at, text)| mark(*at, text)).collect();
         let healthy_periods = healthy_periods(&trace, &claim, Time::millis(9_000));
         healthy_periods.iter().map(|(from, to)| (from.0 / 1_000_000, to.0 / 1_000_000)).collect()
     }

@@ -220,7 +220,7 @@ fn history_index_of_invocation(trace: &Trace, operation: &OperationRecord) -> us
 fn can_read_prove_loss(trace: &Trace, write: &OperationRecord, read: &OperationRecord) -> bool {
     let (Some(first), Some(second)) = (write.answered_by, read.answered_by) else { return true };
     let version = |actor: ActorId, history_index: Option<Time>| {
-        let bands = &trace.story.lane(actor)?.bands;
+        let bands = &trace.timeline.lane(actor)?.bands;
         let upto: &[ActorStatePeriod] =
             &bands[..bands.partition_point(|band| Some(band.from) <= history_index)];
         upto.iter().rev().find_map(|band| match band.state {

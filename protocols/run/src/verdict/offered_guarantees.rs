@@ -84,7 +84,8 @@ pub(crate) fn settings_after_each_change(
     event_count: EventId,
 ) -> impl Iterator<Item = Parameters> {
     let mut parameters = initial.clone();
-    let marks = trace.story.marks.iter().filter(move |mark| mark.event < event_count && &*mark.word == "set");
+    let marks =
+        trace.timeline.marks.iter().filter(move |mark| mark.event < event_count && &*mark.word == "set");
     marks.filter_map(move |mark| {
         let Command::Set { parameter, value } = mark.command()? else { return None };
         parameters.set(&parameter, &value).ok().map(|_| parameters.clone())
@@ -94,12 +95,12 @@ pub(crate) fn settings_after_each_change(
 /// Returns a [`GuaranteeClaim`] with no tolerated faults and no time limit. It stands in for a guarantee that the lab does not
 /// promise, and so has no claim for.
 pub(crate) fn placeholder_claim(guarantee: &'static str) -> GuaranteeClaim {
-    GuaranteeClaim { guarantee, stands: Vec::new(), within: None, partial_heal: false }
+    GuaranteeClaim { guarantee, tolerates: Vec::new(), within: None, partial_heal: false }
 }
 
 fn intersect_tolerated_faults(claim: &mut GuaranteeClaim, other: &GuaranteeClaim) {
     let least = |fault: &FaultClass| {
-        other.stands.iter().find_map(|also| match (fault, also) {
+        other.tolerates.iter().find_map(|also| match (fault, also) {
             (FaultClass::ClockDrift { limit_ppb: one }, FaultClass::ClockDrift { limit_ppb: other }) => {
                 Some(FaultClass::ClockDrift { limit_ppb: *one.min(other) })
             }
@@ -109,7 +110,7 @@ fn intersect_tolerated_faults(claim: &mut GuaranteeClaim, other: &GuaranteeClaim
             _ => (fault == also).then(|| fault.clone()),
         })
     };
-    claim.stands = claim.stands.iter().filter_map(least).collect();
+    claim.tolerates = claim.tolerates.iter().filter_map(least).collect();
     claim.within = claim.within.max(other.within);
     claim.partial_heal &= other.partial_heal;
 }

@@ -47,7 +47,7 @@ pub(crate) fn current_outage(trace: &Trace, now: Time) -> Option<Outage> {
 
 /// The latest operations that had been invoked by `now`.
 fn recent_operations(trace: &Trace, now: Time) -> &[OperationRecord] {
-    let all = &trace.story.operations;
+    let all = &trace.timeline.operations;
     let invoked = &all[..all.partition_point(|operation| operation.invoked <= now)];
     &invoked[invoked.len().saturating_sub(MAX_RECENT_OPERATIONS_EXAMINED)..]
 }
@@ -122,7 +122,7 @@ mod tests {
         let mut trace = Trace::default();
         for (id, (client, function, invoked, completed)) in (0..).zip(operations) {
             let completed = (*completed > 0).then(|| Time::millis(*completed));
-            trace.story.operations.push(OperationRecord {
+            trace.timeline.operations.push(OperationRecord {
                 id: OperationId(id),
                 client: ActorId::client(*client),
                 process: u64::from(*client),

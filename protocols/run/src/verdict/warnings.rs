@@ -71,7 +71,7 @@ pub fn command_warning(run: &Run, command: &Command, trace: Option<&Trace>) -> O
         )
     };
     match command {
-        Command::Cut { groups, .. } => {
+        Command::Partition { groups, .. } => {
             let mut pairs = groups
                 .iter()
                 .enumerate()
@@ -81,7 +81,7 @@ pub fn command_warning(run: &Run, command: &Command, trace: Option<&Trace>) -> O
                 "{id} is on more than one side of the partition, but cannot be separated from itself."
             ))
         }
-        Command::CutOneWay { from, to, .. } if from.len() == 1 && to.len() == 1 => {
+        Command::PartitionOneWay { from, to, .. } if from.len() == 1 && to.len() == 1 => {
             shared(from, to).map(to_itself)
         }
         Command::Link { links, .. } | Command::Hold(links) => match links {
@@ -96,9 +96,9 @@ pub fn command_warning(run: &Run, command: &Command, trace: Option<&Trace>) -> O
         | Command::Duplicate(which)
         | Command::DropNext { which, .. }
         | Command::Delay { which, .. }
-        | Command::Bend { which, .. } => {
+        | Command::Tamper { which, .. } => {
             let (kind, trace) = (which.kind.as_deref()?, trace?);
-            let sent = &trace.story.kinds;
+            let sent = &trace.timeline.kinds;
             let names = run.lab().names();
             let shown = |kind| names.alias_or_id(NameKind::Message, kind);
             let others = if sent.is_empty() {
@@ -120,7 +120,9 @@ pub fn command_warning(run: &Run, command: &Command, trace: Option<&Trace>) -> O
             (!is_sent && !is_response)
                 .then(|| format!("No message of type “{}” has been sent in this run.{others}", shown(kind)))
         }
-        Command::Verb { words, .. } => unknown_actor_warning(words, run.lab().population(&run.parameters)),
+        Command::LabCommand { words, .. } => {
+            unknown_actor_warning(words, run.lab().population(&run.parameters))
+        }
         _ => None,
     }
 }

@@ -29,7 +29,7 @@ fn program_run(workload: &str, body: &str, script: &str, millis: u64) -> Run {
 }
 
 fn last_response_to_c1(run: &Run) -> String {
-    let told = execute_run(run).at_end.told;
+    let told = execute_run(run).at_end.last_responses;
     told.into_iter().find(|it| it.client == "c1").map(|it| it.answer).unwrap_or_default()
 }
 

@@ -220,7 +220,7 @@ fn a_run_stopped_by_too_many_messages_can_be_rewound() {
     playback.issue_command(parse_command("release").unwrap()).unwrap();
     playback.advance_to(Time::millis(200));
     assert_eq!(playback.stop_reason(), None);
-    assert!(playback.view().flights.len() < 10_000);
+    assert!(playback.view().in_flight.len() < 10_000);
 }
 
 #[test]

@@ -81,8 +81,8 @@ fn a_message_is_shown_and_dropped_by_its_name_in_the_paper() {
         let mut execution = RunExecution::new(&run);
         while !execution.poll_run_ended(10_000) {}
         let trace = execution.trace();
-        let lost = trace.story.arrows.iter().find(|arrow| arrow.end.is_lost()).expect(paper_name);
-        let title = lab.names().title(NameKind::Message, trace.story.kinds[usize::from(lost.kind)]);
+        let lost = trace.timeline.arrows.iter().find(|arrow| arrow.end.is_lost()).expect(paper_name);
+        let title = lab.names().title(NameKind::Message, trace.timeline.kinds[usize::from(lost.kind)]);
         assert_eq!(title.split(' ').next(), Some(paper_name));
     }
 }

@@ -47,14 +47,14 @@ fn assert_matches_trace(diagram: &MessageDiagram, playback: &Playback, context: 
     let mut seen = std::collections::BTreeSet::new();
     for arrow in &diagram.arrows {
         for message in arrow.messages() {
-            let record = trace.story.arrow(message).unwrap();
+            let record = trace.timeline.arrow(message).unwrap();
             let ends = (diagram.lanes[arrow.from].actor, diagram.lanes[arrow.to].actor);
             let fate = if record.end_event < shown { record.end } else { MessageOutcome::InFlight };
             assert_eq!((ends, arrow.fate), ((record.from, record.to), fate), "{context}: {arrow:?}");
             assert!(record.sent_by < shown && seen.insert(message), "{context}: {arrow:?}");
         }
 
-        let record = trace.story.arrow(arrow.message).unwrap();
+        let record = trace.timeline.arrow(arrow.message).unwrap();
         let point = |event| &diagram.points[diagram.point_index(event).unwrap()];
         assert_eq!(
             (arrow.sent_by, point(arrow.sent_by).lane),
@@ -85,7 +85,7 @@ fn assert_matches_trace(diagram: &MessageDiagram, playback: &Playback, context: 
     let tally = &diagram.tally;
     assert_eq!((tally.drawn, tally.drawn + tally.folded), (diagram.arrows.len() as u64, seen.len() as u64));
     assert_eq!(tally.drawn + tally.folded + tally.hidden_count(), tally.total, "{context}");
-    let sent = trace.story.arrows.iter().filter(|arrow| arrow.sent <= playback.shown_moment().at).count();
+    let sent = trace.timeline.arrows.iter().filter(|arrow| arrow.sent <= playback.shown_moment().at).count();
     assert_eq!(tally.total, sent as u64, "{context}");
 }
 

@@ -26,7 +26,7 @@ fn references(figure: &Figure) -> Vec<Reference> {
     let mut all = Vec::new();
     for curve in figure.published {
         for (index, &(x, y)) in curve.points.iter().enumerate() {
-            if !matches!(figure.ours, FigureReproductionMethod::Distribution { .. }) {
+            if !matches!(figure.simulated, FigureReproductionMethod::Distribution { .. }) {
                 all.push(Reference { curve: curve.name, index, x, value: y });
             } else if y == 0.5 {
                 all.push(Reference { curve: curve.name, index, x: y, value: x });
@@ -130,9 +130,9 @@ fn check(figure: &Figure, curves: &[SimulatedCurve]) {
         }
     }
     // The table that users see must show a result beside every reference value of a curve.
-    if !matches!(figure.ours, FigureReproductionMethod::Distribution { .. }) {
+    if !matches!(figure.simulated, FigureReproductionMethod::Distribution { .. }) {
         for pair in compare::pair_with_reference(figure, curves) {
-            assert!(pair.published.is_none() || pair.ours.is_some(), "{}: {pair:?}", figure.id);
+            assert!(pair.published.is_none() || pair.simulated.is_some(), "{}: {pair:?}", figure.id);
         }
     }
 }
@@ -141,8 +141,8 @@ fn check(figure: &Figure, curves: &[SimulatedCurve]) {
 #[test]
 fn computed_figures_are_within_their_stated_tolerance() {
     let quick = ["herd", "one-bad", "overshoot", "forced-writes", "saw", "outages", "fresh-at-once"];
-    for (lab, figure) in
-        all_figures().filter(|(_, figure)| matches!(figure.ours, FigureReproductionMethod::Computed { .. }))
+    for (lab, figure) in all_figures()
+        .filter(|(_, figure)| matches!(figure.simulated, FigureReproductionMethod::Computed { .. }))
     {
         if testkit::is_deep_test_run() || quick.contains(&figure.id) {
             check(figure, &compute(lab, figure, None));
@@ -154,8 +154,8 @@ fn computed_figures_are_within_their_stated_tolerance() {
 #[testkit::needs(deep)]
 #[test]
 fn figures_of_many_runs_are_within_their_stated_tolerance() {
-    for (lab, figure) in
-        all_figures().filter(|(_, figure)| !matches!(figure.ours, FigureReproductionMethod::Computed { .. }))
+    for (lab, figure) in all_figures()
+        .filter(|(_, figure)| !matches!(figure.simulated, FigureReproductionMethod::Computed { .. }))
     {
         if !figure.published.is_empty() {
             check(figure, &compute(lab, figure, None));

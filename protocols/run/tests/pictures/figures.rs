@@ -72,7 +72,7 @@ fn short_timeouts_make_short_outages_as_in_the_paper() {
     let (lab, figure) = figure("raft", "election-timeout");
     // The quick test computes only the last curve, which has the fewest heartbeats.
     let (mut figure, first) = (*figure, pick_by_test_depth(4, 0));
-    let FigureReproductionMethod::Distribution { settings, .. } = &mut figure.ours else {
+    let FigureReproductionMethod::Distribution { settings, .. } = &mut figure.simulated else {
         panic!("a distribution")
     };
     *settings = &settings[first..];
@@ -94,7 +94,7 @@ fn short_timeouts_make_short_outages_as_in_the_paper() {
 #[test]
 fn the_election_scenario_matches_the_paper() {
     let (lab, figure) = figure("raft", "election-timeout");
-    let FigureReproductionMethod::Distribution { settings, length, .. } = figure.ours else {
+    let FigureReproductionMethod::Distribution { settings, length, .. } = figure.simulated else {
         panic!("a distribution")
     };
     for (setting, seed) in
@@ -116,7 +116,7 @@ fn the_election_scenario_matches_the_paper() {
         let mut execution = run::report::RunExecution::new(&run);
         while !execution.poll_run_ended(u64::MAX) {}
         let trace = execution.trace();
-        let idle = trace.story.marks.iter().find(|mark| mark.nothing_to_do);
+        let idle = trace.timeline.marks.iter().find(|mark| mark.nothing_to_do);
         assert_eq!(idle, None, "{} ms, seed {seed}", setting.name);
         let crash = trace.facts.iter().find(|fact| fact.name == "crashed").unwrap();
         let led: Vec<String> = trace
@@ -259,7 +259,7 @@ fn notes_name_the_curves_only_if_their_provenance_differs() {
 #[test]
 fn published_quantiles_are_points_of_the_source() {
     for (_, figure) in all_figures()
-        .filter(|(_, figure)| matches!(figure.ours, FigureReproductionMethod::Distribution { .. }))
+        .filter(|(_, figure)| matches!(figure.simulated, FigureReproductionMethod::Distribution { .. }))
     {
         for pair in run::pictures::figure::compare::pair_with_reference(figure, &[]) {
             let curve = figure.published.iter().find(|curve| curve.name == pair.curve).unwrap();

@@ -246,5 +246,5 @@ fn paxos_outlines_the_majority_that_chose_a_value_and_calls_the_requests_proposa
     let playback = played("paxos", 2_000, TWO_PROPOSERS);
     let request = spec("votes", &[("slot", "1"), ("promises", "5"), ("majorities", "outlined")]);
     assert_eq!(playback.panel(&request).unwrap().outlines.len(), 2);
-    assert_eq!(&*playback.trace().story.operations[0].label, "propose bike");
+    assert_eq!(&*playback.trace().timeline.operations[0].label, "propose bike");
 }

@@ -161,7 +161,7 @@ fn every_single_fault_of_a_short_run_is_tried() {
     let run = short_broadcast();
     let mut execution = run::report::RunExecution::new(&run);
     execution.poll_run_ended(u64::MAX);
-    let messages = execution.trace().story.arrows.len() as u64;
+    let messages = execution.trace().timeline.arrows.len() as u64;
     let mut chase = FailureSearch::new(&run, SearchGoal::AnyViolation);
     while chase
         .single_fault_coverage()

@@ -264,7 +264,7 @@ impl Protocol for Notebook {
         ];
         let claim = |guarantee, within| GuaranteeClaim {
             guarantee,
-            stands: stands.clone(),
+            tolerates: stands.clone(),
             within,
             partial_heal: false,
         };
@@ -335,7 +335,7 @@ impl Protocol for Notebook {
             }
             Event::Message { from, message } => on_message(actor, from, message, context),
             Event::Synced(id) => on_synced(actor, id, context),
-            Event::Verb { words, .. } => {
+            Event::LabCommand { words, .. } => {
                 let value = words.first().and_then(|word| word.parse().ok()).unwrap_or(-1);
                 ask(actor, Some(value), context);
             }
@@ -359,7 +359,7 @@ impl Protocol for Notebook {
     }
     fn measure(trace: &Trace, _: Time) -> Vec<f64> {
         vec![
-            trace.story.operations.iter().filter(|o| o.outcome == OperationOutcome::Ok).count() as f64,
+            trace.timeline.operations.iter().filter(|o| o.outcome == OperationOutcome::Ok).count() as f64,
             f64::NAN,
         ]
     }

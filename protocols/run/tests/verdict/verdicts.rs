@@ -329,7 +329,7 @@ fn a_guarantee_that_is_not_offered_gets_a_bounded_search() {
 fn a_read_without_an_output_found_nothing() {
     let run = quiet_raft(3_000, &[], &["1s put c1 x=1", "2s get c1 x"]);
     let mut trace = at(&run, 3_000).trace().clone();
-    trace.story.operations[1].output.clear();
+    trace.timeline.operations[1].output.clear();
 
     let mut checker = LiveChecker::new(run.lab(), &run.parameters);
     checker.feed_new_history_steps(&trace);

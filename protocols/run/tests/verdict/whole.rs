@@ -198,7 +198,7 @@ fn history_files_include_transaction_reads() {
     else {
         panic!("no transactions: {text}")
     };
-    assert_eq!(read.len() as usize, execution.trace().story.operations.len());
+    assert_eq!(read.len() as usize, execution.trace().timeline.operations.len());
     let saw = |line: &&str| {
         line.contains("\"ok\"") && line.split("[\"r\",").skip(1).any(|read| read.contains(",["))
     };
@@ -230,7 +230,7 @@ fn every_labs_history_can_be_read_back() {
             HistoryContents::Objects(history) => history.operations().len(),
             HistoryContents::Transactions(history) => history.len() as usize,
         };
-        assert_eq!(read, execution.trace().story.operations.len(), "{id}");
+        assert_eq!(read, execution.trace().timeline.operations.len(), "{id}");
     }
     assert_eq!(without_model, ["documents", "saga", "clocks", "snapshot", "blocks", "swim"]);
 }

@@ -14,7 +14,7 @@ use syn::parse::{Parse, ParseStream, Parser};
 use syn::{DeriveInput, Ident, LitStr, Token};
 
 /// The parsed arguments of an `#[always(..)]` or `#[sometimes(..)]` attribute on an invariant: its name, followed by options such
-/// as `once_mended` (check only after all faults have healed).
+/// as `after_healing` (check only after all faults have healed).
 struct InvariantArgs {
     name: LitStr,
     checked_only_after_faults_heal: bool,
@@ -35,13 +35,15 @@ impl Parse for InvariantArgs {
         while input.parse::<Option<Token![,]>>()?.is_some() && !input.is_empty() {
             let word: Ident = input.parse()?;
             match &*word.to_string() {
-                "once_mended" => args.checked_only_after_faults_heal = true,
+                "after_healing" => args.checked_only_after_faults_heal = true,
                 "only_claimed" => args.requires_guarantee_claim = true,
                 "when" => {
                     input.parse::<Token![=]>()?;
                     args.goal_fact_pattern = Some(input.parse()?);
                 }
-                _ => return Err(syn::Error::new(word.span(), "expected once_mended, only_claimed or when")),
+                _ => {
+                    return Err(syn::Error::new(word.span(), "expected after_healing, only_claimed or when"));
+                }
             }
         }
         Ok(args)
@@ -50,7 +52,7 @@ impl Parse for InvariantArgs {
 
 pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
     let this = &input.ident;
-    let (mut all, mut names, mut once_mended, mut only_claimed) = (vec![], vec![], vec![], vec![]);
+    let (mut all, mut names, mut after_healing, mut only_claimed) = (vec![], vec![], vec![], vec![]);
     let mut goals = Vec::new();
     for variant in enum_variants(input)? {
         let (mode, attribute) =
@@ -74,7 +76,7 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
             ::sim::lab::Invariant { name: #name, mode: ::sim::lab::InvariantMode::#mode, doc: #doc }
         });
         if mended {
-            once_mended.push(name.clone());
+            after_healing.push(name.clone());
         }
         if claimed {
             only_claimed.push(name.clone());
@@ -91,7 +93,7 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
     };
     let tokens = |names: &[LitStr]| names.iter().map(|name| quote!(#name)).collect();
     let all = list(quote!(ALL), quote!(::sim::lab::Invariant), all);
-    let once_mended = list(quote!(ONCE_MENDED), quote!(&str), tokens(&once_mended));
+    let after_healing = list(quote!(AFTER_HEALING), quote!(&str), tokens(&after_healing));
     let only_claimed = list(quote!(ONLY_CLAIMED), quote!(&str), tokens(&only_claimed));
     let offset = earlier.as_ref().map(|earlier| quote!(+ <#earlier>::ALL.len()));
     Ok(quote! {
@@ -99,7 +101,7 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
             /// All invariants, in declaration order.
             pub const ALL: &'static [::sim::lab::Invariant] = #all;
             /// The IDs of the invariants that must hold only after all faults have healed.
-            pub const ONCE_MENDED: &'static [&'static str] = #once_mended;
+            pub const AFTER_HEALING: &'static [&'static str] = #after_healing;
             /// The IDs of the invariants that are checked only if the lab's claims name them.
             pub const ONLY_CLAIMED: &'static [&'static str] = #only_claimed;
 

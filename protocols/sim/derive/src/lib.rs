@@ -121,7 +121,7 @@ pub fn timer(input: TokenStream) -> TokenStream {
 /// | attribute on a variant | meaning |
 /// |-|-|
 /// | `#[always("id")]` | a guarantee, whose violations the lab's monitor reports |
-/// | `#[always("id", once_mended)]` | a guarantee that must hold only after all faults have healed |
+/// | `#[always("id", after_healing)]` | a guarantee that must hold only after all faults have healed |
 /// | `#[always("id", only_claimed)]` | a guarantee that is checked only if the lab claims it |
 /// | `#[sometimes("id")]` | a coverage goal: a situation that some run of a sweep should reach |
 /// | `#[sometimes("id", when = Fact::GaveUp { .. })]` | a goal that this fact reaches, if the monitor passes it to `report_coverage` |

@@ -167,15 +167,15 @@ fn generate_lab_settings_impl(
     };
     let (latency, sync_latency) = (range(quote!(latency), "latency"), range(quote!(sync_latency), "sync"));
     let potholes = potholes_type.map(|it| quote!(const POTHOLES: &'static [::sim::lab::Pothole] = #it::ALL;));
-    let quiet = has("load", "bool").then(|| {
+    let no_load_settings = has("load", "bool").then(|| {
         quote!(
-            const QUIET: &'static [&'static str] = &["load=off"];
+            const NO_LOAD_SETTINGS: &'static [&'static str] = &["load=off"];
         )
     });
     quote! {
         impl ::sim::kit::LabSettings for #type_name {
             #potholes
-            #quiet
+            #no_load_settings
             #latency
             #sync_latency
 

@@ -392,7 +392,7 @@ impl<'a> FaultGenerator<'a> {
         let span = Some(self.random_duration());
         if !self.targets.roles.is_empty() && self.rng.chance_in_basis_points(2_500) {
             let leader = ActorSelector::Role(self.pick_random(self.targets.roles).into());
-            return self.schedule(at, Command::Cut { groups: vec![vec![leader]], span });
+            return self.schedule(at, Command::Partition { groups: vec![vec![leader]], span });
         }
         let mut nodes = self.initial_nodes();
         self.shuffle(&mut nodes);
@@ -400,7 +400,7 @@ impl<'a> FaultGenerator<'a> {
             let clients =
                 (1..=self.targets.population.clients).map(|n| ActorSelector::Actor(ActorId::client(n)));
             let groups = vec![nodes.into_iter().map(ActorSelector::Actor).collect(), clients.collect()];
-            return self.schedule(at, Command::Cut { groups, span });
+            return self.schedule(at, Command::Partition { groups, span });
         }
         // A partial partition: one node stays connected to both sides.
         if nodes.len() > 2 && self.rng.chance_in_basis_points(2_000) {
@@ -421,7 +421,7 @@ impl<'a> FaultGenerator<'a> {
         }
         groups.iter_mut().for_each(|group| group.sort_unstable());
         let groups = groups.into_iter().map(|group| group.into_iter().map(ActorSelector::Actor).collect());
-        self.schedule(at, Command::Cut { groups: groups.collect(), span });
+        self.schedule(at, Command::Partition { groups: groups.collect(), span });
     }
 
     /// Creates an asymmetric partition: of one link, of a node's outgoing links, or of its incoming links.
@@ -441,7 +441,7 @@ impl<'a> FaultGenerator<'a> {
                 (vec![ActorSelector::Actor(one)], vec![other])
             }
         };
-        self.schedule(at, Command::CutOneWay { from, to, span });
+        self.schedule(at, Command::PartitionOneWay { from, to, span });
     }
 
     /// Makes links lossy, or drops the next few messages to or from one node.
@@ -548,7 +548,7 @@ impl<'a> FaultGenerator<'a> {
             to.retain(|_| self.rng.chance_in_basis_points(5_000));
         }
         let span = is_temporary.then(|| self.random_duration());
-        self.schedule(at, Command::Lie { who: ActorSelector::Actor(faulty_node), how, to, span });
+        self.schedule(at, Command::Byzantine { who: ActorSelector::Actor(faulty_node), how, to, span });
     }
 
     /// Schedules a lab-specific command, built by replacing `{node}` in `template` with a random node. If that node is a spare,

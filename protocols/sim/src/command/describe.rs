@@ -27,10 +27,10 @@ struct CommandDescriber(DisplayNames);
 impl CommandDescriber {
     fn describe_command(&self, command: &Command) -> String {
         match command {
-            Command::Cut { groups, span } => {
+            Command::Partition { groups, span } => {
                 format!("{}{}", self.describe_partition(groups), duration_suffix(*span))
             }
-            Command::CutOneWay { from, to, span } => {
+            Command::PartitionOneWay { from, to, span } => {
                 format!(
                     "messages from {} no longer reach {}{}",
                     self.describe_selectors(from),
@@ -38,7 +38,7 @@ impl CommandDescriber {
                     duration_suffix(*span)
                 )
             }
-            Command::Mend(partition) => self.describe_reconnection(partition.as_deref()),
+            Command::Reconnect(partition) => self.describe_reconnection(partition.as_deref()),
             Command::Crash { who, keep, torn } => {
                 format!("{} {}", self.describe_selector(who), describe_crash(*keep, *torn))
             }
@@ -75,10 +75,10 @@ impl CommandDescriber {
                     duration_suffix(*span)
                 )
             }
-            Command::Lie { who, how, .. } if &**how == "off" => {
+            Command::Byzantine { who, how, .. } if &**how == "off" => {
                 format!("{} behaves honestly again", self.describe_selector(who))
             }
-            Command::Lie { who, how, to, span } => {
+            Command::Byzantine { who, how, to, span } => {
                 let (node, for_duration) = (self.describe_selector(who), duration_suffix(*span));
                 let behaviour = self.0.title(NameKind::ByzantineBehaviour, how);
                 if to.is_empty() {
@@ -118,7 +118,7 @@ impl CommandDescriber {
                 format!("{} is delivered immediately", self.describe_message(selector))
             }
             Command::Duplicate(selector) => format!("{} is duplicated", self.describe_message(selector)),
-            Command::Bend { which: selector, how } => {
+            Command::Tamper { which: selector, how } => {
                 format!(
                     "{} is tampered with ({})",
                     self.describe_message(selector),
@@ -136,11 +136,11 @@ impl CommandDescriber {
                 )
             }
             Command::Set { parameter, value } => self.describe_setting_change(parameter, value),
-            Command::Redraw(number) => format!("the run continues with a new random seed ({number})"),
+            Command::Reseed(number) => format!("the run continues with a new random seed ({number})"),
             Command::Heal(who) if who.is_empty() => "all faults are healed".to_owned(),
             Command::Heal(who) => format!("all faults affecting {} are healed", self.describe_selectors(who)),
-            Command::Verb { .. } if let Some(of_mode) = ModeCommand::of(command) => of_mode.describe(),
-            Command::Verb { verb, who, words } => self.describe_lab_command(verb, who, words),
+            Command::LabCommand { .. } if let Some(of_mode) = ModeCommand::of(command) => of_mode.describe(),
+            Command::LabCommand { verb, who, words } => self.describe_lab_command(verb, who, words),
             Command::Site { name, who } => {
                 let is = if who.len() == 1 { "is" } else { "are" };
                 format!("{} {is} placed at a site called {name}", join_as_prose_list(who))
@@ -197,7 +197,7 @@ impl CommandDescriber {
 
     fn describe_reconnection(&self, partition: Option<&Command>) -> String {
         match partition {
-            Some(Command::Cut { groups, .. }) => match &groups[..] {
+            Some(Command::Partition { groups, .. }) => match &groups[..] {
                 [one, other] => format!(
                     "{} reconnected to {}",
                     self.actors_as_sentence_subject(one),
@@ -205,7 +205,7 @@ impl CommandDescriber {
                 ),
                 groups => format!("{} reconnected", self.actors_as_sentence_subject(&groups.concat())),
             },
-            Some(Command::CutOneWay { from, to, .. }) => {
+            Some(Command::PartitionOneWay { from, to, .. }) => {
                 format!(
                     "messages from {} reach {} again",
                     self.describe_selectors(from),

@@ -32,7 +32,7 @@ pub enum Granularity {
     All,
 }
 
-/// A command that starts with `moves`. [`Command`] cannot gain a variant, so this is stored as a [`Command::Verb`].
+/// A command that starts with `moves`. [`Command`] cannot gain a variant, so this is stored as a [`Command::LabCommand`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ModeCommand {
     On(Granularity),
@@ -44,7 +44,7 @@ pub enum ModeCommand {
 
 impl ModeCommand {
     pub fn of(command: &Command) -> Option<Self> {
-        let Command::Verb { who: NO_TARGET, words, .. } = command else { return None };
+        let Command::LabCommand { who: NO_TARGET, words, .. } = command else { return None };
         Self::from_words(words.iter().map(|word| &**word))
     }
 
@@ -78,7 +78,7 @@ impl From<ModeCommand> for Command {
             ModeCommand::Off => vec!["off".into()],
             ModeCommand::Sync(node) => vec!["sync".into(), node.to_string().into()],
         };
-        Command::Verb { verb: KEYWORD.into(), who: NO_TARGET, words }
+        Command::LabCommand { verb: KEYWORD.into(), who: NO_TARGET, words }
     }
 }
 

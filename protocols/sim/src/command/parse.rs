@@ -75,8 +75,8 @@ pub fn parse_timed_command(text: &str) -> Result<TimedCommand, CommandError> {
 fn parse_built_in_command(command_id: &str, words: &mut WordCursor<'_>) -> Result<Command, CommandError> {
     Ok(match command_id {
         "cut" => parse_partition(words, true)?,
-        "mend" if words.peek().is_none() => Command::Mend(None),
-        "mend" => Command::Mend(Some(Box::new(parse_partition(words, false)?))),
+        "mend" if words.peek().is_none() => Command::Reconnect(None),
+        "mend" => Command::Reconnect(Some(Box::new(parse_partition(words, false)?))),
         "crash" => {
             let who = words.parse_selector()?;
             let keep = words
@@ -98,7 +98,7 @@ fn parse_built_in_command(command_id: &str, words: &mut WordCursor<'_>) -> Resul
         "lie" => {
             let (who, how) = (words.parse_selector()?, words.parse_name("a Byzantine behaviour, or off")?);
             let to = if words.consume_if("to") { words.parse_selectors()? } else { Vec::new() };
-            Command::Lie { who, how, to, span: words.parse_optional_duration()? }
+            Command::Byzantine { who, how, to, span: words.parse_optional_duration()? }
         }
         "link" => parse_link_command(words)?,
         "drop" if words.consume_if("next") => {
@@ -124,7 +124,7 @@ fn parse_built_in_command(command_id: &str, words: &mut WordCursor<'_>) -> Resul
             let name = words.parse_name("a timer name, such as election")?;
             Command::Fire { who, timer: moves::join_timer(&name, words.parse_message_ordinal()?) }
         }
-        "redraw" => Command::Redraw(words.parse_number("an integer, such as 17", 0, u32::MAX)?),
+        "redraw" => Command::Reseed(words.parse_number("an integer, such as 17", 0, u32::MAX)?),
         "heal" if words.peek().is_none() => Command::Heal(Vec::new()),
         "heal" => Command::Heal(words.parse_selectors()?),
         "site" => Command::Site { name: words.parse_site()?, who: words.parse_actor_ids()? },
@@ -140,7 +140,7 @@ fn parse_partition(words: &mut WordCursor<'_>, allows_duration: bool) -> Result<
         |words: &mut WordCursor<'_>| if allows_duration { words.parse_optional_duration() } else { Ok(None) };
     if words.consume_if("→") {
         let to = words.parse_selectors()?;
-        return Ok(Command::CutOneWay { from: first, to, span: optional_duration(words)? });
+        return Ok(Command::PartitionOneWay { from: first, to, span: optional_duration(words)? });
     }
     let mut groups = vec![first];
     while words.consume_if("|") {
@@ -149,7 +149,7 @@ fn parse_partition(words: &mut WordCursor<'_>, allows_duration: bool) -> Result<
         }
         groups.push(words.parse_selectors()?);
     }
-    Ok(Command::Cut { groups, span: optional_duration(words)? })
+    Ok(Command::Partition { groups, span: optional_duration(words)? })
 }
 
 fn parse_clock_command(words: &mut WordCursor<'_>) -> Result<Command, CommandError> {
@@ -267,7 +267,7 @@ fn parse_tamper_command(words: &mut WordCursor<'_>) -> Result<Command, CommandEr
     let kind = is_kind.then(|| words.parse_name("a message type")).transpose()?;
     let number = words.parse_message_ordinal()?;
     let how = words.parse_name("a Byzantine behaviour")?;
-    Ok(Command::Bend { which: MessageSelector { from, to, kind, number }, how })
+    Ok(Command::Tamper { which: MessageSelector { from, to, kind, number }, how })
 }
 
 /// Parses `PARAM=VALUE`, allowing spaces around the `=`.
@@ -326,7 +326,7 @@ fn parse_lab_command(name: &str, rest: &str) -> Result<Command, CommandError> {
         }
         kept.push(word.into());
     }
-    Ok(Command::Verb { verb: name.into(), who, words: kept })
+    Ok(Command::LabCommand { verb: name.into(), who, words: kept })
 }
 
 /// Whether `word` is a valid free-form argument, such as a client's value. `;` is excluded because it separates commands.

@@ -88,7 +88,7 @@ impl Trace {
         missing: String,
     ) {
         let Some(record) = self.event(event) else { return };
-        let marks = &self.story.marks;
+        let marks = &self.timeline.marks;
         if let Ok(mark) = marks.binary_search_by_key(&record.trigger, |mark| mark.event)
             && !marks[mark].by_chaos
         {

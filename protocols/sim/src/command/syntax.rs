@@ -95,14 +95,14 @@ pub enum ClockChange {
 pub enum Command {
     /// `cut n1 n2 | n3 n4 n5 [for 3s]`: partitions the network between the groups. If only one group is given, it is cut off from
     /// all other nodes. If that group is a site (`cut east`), it is also cut off from the clients at other sites.
-    Cut {
+    Partition {
         /// The sides of the partition.
         groups: Vec<Vec<ActorSelector>>,
         /// How long the partition lasts, or `None` if it lasts until another command ends it.
         span: Option<Span>,
     },
     /// `cut n1→n3 [for 3s]`: an asymmetric partition, which blocks messages in one direction only.
-    CutOneWay {
+    PartitionOneWay {
         /// The senders whose messages are blocked.
         from: Vec<ActorSelector>,
         /// The receivers that the senders in `from` can no longer reach.
@@ -111,7 +111,7 @@ pub enum Command {
         span: Option<Span>,
     },
     /// `mend` removes every partition. `mend n1 | n2 n3` and `mend n1→n3` remove the partition with those sides.
-    Mend(Option<Box<Command>>),
+    Reconnect(Option<Box<Command>>),
     /// `crash n1 [keep 2] [torn]`: stops a node immediately. Only a prefix of its unsynced writes survives.
     Crash {
         /// The node to crash.
@@ -163,7 +163,7 @@ pub enum Command {
     },
     /// `lie n1 equivocate [to n2 n3] [for 2s]`: makes an actor Byzantine, with one of the lab's behaviours; `lie n1 off` ends
     /// it.
-    Lie {
+    Byzantine {
         /// The Byzantine actor.
         who: ActorSelector,
         /// The ID of the Byzantine behaviour to start, or `off` to make the actor honest again.
@@ -204,7 +204,7 @@ pub enum Command {
     /// `duplicate n1→n3 append #2`: makes a second copy of a message in flight.
     Duplicate(MessageSelector),
     /// `bend n1→n3 vote #1 BEHAVIOUR`: tampers with a message in flight, using the named Byzantine behaviour of the lab.
-    Bend {
+    Tamper {
         /// The message to tamper with.
         which: MessageSelector,
         /// The ID of the Byzantine behaviour that alters the message.
@@ -232,12 +232,12 @@ pub enum Command {
     },
     /// `redraw 17`: reseeds all later random choices, such as latencies, timeouts and losses. Earlier choices are unaffected. The
     /// number is the new seed, so the same number always gives the same choices.
-    Redraw(u32),
+    Reseed(u32),
     /// `heal` ends all faults. `heal n1 n2 n3` ends only the faults of these nodes.
     Heal(Vec<ActorSelector>),
     /// A command that the lab defines, such as `transfer n2` or `add n6`. This includes requests that the user makes a client
     /// send, such as `put c1 x=1`.
-    Verb {
+    LabCommand {
         /// The command's first word.
         verb: Arc<str>,
         /// The target node or client.
@@ -267,8 +267,8 @@ impl Command {
     /// Whether the command injects a fault, as opposed to a repair, a request or a setting change.
     pub fn is_fault(&self) -> bool {
         match self {
-            Command::Cut { .. }
-            | Command::CutOneWay { .. }
+            Command::Partition { .. }
+            | Command::PartitionOneWay { .. }
             | Command::Crash { .. }
             | Command::Pause { .. }
             | Command::Clock { .. }
@@ -277,21 +277,21 @@ impl Command {
             | Command::Delay { .. }
             | Command::Deliver(_)
             | Command::Duplicate(_)
-            | Command::Bend { .. }
+            | Command::Tamper { .. }
             | Command::Hold(_)
             | Command::Fire { .. } => true,
             Command::Slow { factor, .. } => *factor > 1,
             Command::Disk { change, .. } => *change != DiskFaultOrRepair::Healthy,
-            Command::Lie { how, .. } => &**how != "off",
+            Command::Byzantine { how, .. } => &**how != "off",
             Command::Link { quality, .. } => quality.is_some(),
-            Command::Mend(_)
+            Command::Reconnect(_)
             | Command::Restart(_)
             | Command::Resume(_)
             | Command::Release(_)
             | Command::Set { .. }
-            | Command::Redraw(_)
+            | Command::Reseed(_)
             | Command::Heal(_)
-            | Command::Verb { .. }
+            | Command::LabCommand { .. }
             | Command::Site { .. }
             | Command::Apart { .. } => false,
         }
@@ -301,7 +301,7 @@ impl Command {
     /// do not have a single target, such as partitions and link or message faults.
     pub(crate) fn single_target_mut(&mut self) -> Option<&mut ActorSelector> {
         match self {
-            Command::Verb { who: crate::command::moves::NO_TARGET, .. } => None,
+            Command::LabCommand { who: crate::command::moves::NO_TARGET, .. } => None,
             Command::Restart(who)
             | Command::Resume(who)
             | Command::Crash { who, .. }
@@ -309,9 +309,9 @@ impl Command {
             | Command::Slow { who, .. }
             | Command::Clock { who, .. }
             | Command::Disk { who, .. }
-            | Command::Lie { who, .. }
+            | Command::Byzantine { who, .. }
             | Command::Fire { who, .. }
-            | Command::Verb { who, .. } => Some(who),
+            | Command::LabCommand { who, .. } => Some(who),
             _ => None,
         }
     }
@@ -319,11 +319,11 @@ impl Command {
     /// Returns every actor selector in the command.
     pub(crate) fn selectors_mut(&mut self) -> Vec<&mut ActorSelector> {
         match self {
-            Command::Cut { groups, .. } => groups.iter_mut().flatten().collect(),
-            Command::CutOneWay { from, to, .. } => from.iter_mut().chain(to).collect(),
-            Command::Mend(Some(cut)) => cut.selectors_mut(),
+            Command::Partition { groups, .. } => groups.iter_mut().flatten().collect(),
+            Command::PartitionOneWay { from, to, .. } => from.iter_mut().chain(to).collect(),
+            Command::Reconnect(Some(cut)) => cut.selectors_mut(),
             Command::Heal(names) => names.iter_mut().collect(),
-            Command::Lie { who, to, .. } => std::iter::once(who).chain(to).collect(),
+            Command::Byzantine { who, to, .. } => std::iter::once(who).chain(to).collect(),
             Command::Link { links, .. } | Command::Hold(links) | Command::Release(links) => match links {
                 LinkSelector::All => Vec::new(),
                 LinkSelector::Of(who) => vec![who],
@@ -334,7 +334,7 @@ impl Command {
             | Command::Delay { which, .. }
             | Command::Deliver(which)
             | Command::Duplicate(which)
-            | Command::Bend { which, .. } => which.from.iter_mut().chain(&mut which.to).collect(),
+            | Command::Tamper { which, .. } => which.from.iter_mut().chain(&mut which.to).collect(),
             _ => Vec::from_iter(self.single_target_mut()),
         }
     }
@@ -351,7 +351,7 @@ impl Command {
                     *member = selector.actor().unwrap_or(*member);
                 }
             }
-            Command::Verb { words, .. } => {
+            Command::LabCommand { words, .. } => {
                 for word in words {
                     // `@n2` is the node to which a client sends its request.
                     let (prefix, name) = word.split_at(usize::from(word.starts_with('@')));
@@ -381,8 +381,8 @@ impl Command {
     /// The command's first word in a run file: one of [`KERNEL_COMMAND_IDS`], or a lab's verb.
     pub fn keyword(&self) -> &str {
         match self {
-            Command::Cut { .. } | Command::CutOneWay { .. } => "cut",
-            Command::Mend(_) => "mend",
+            Command::Partition { .. } | Command::PartitionOneWay { .. } => "cut",
+            Command::Reconnect(_) => "mend",
             Command::Crash { .. } => "crash",
             Command::Restart(_) => "restart",
             Command::Pause { .. } => "pause",
@@ -390,22 +390,22 @@ impl Command {
             Command::Slow { .. } => "slow",
             Command::Clock { .. } => "clock",
             Command::Disk { .. } => "disk",
-            Command::Lie { .. } => "lie",
+            Command::Byzantine { .. } => "lie",
             Command::Link { .. } => "link",
             Command::Drop(_) | Command::DropNext { .. } => "drop",
             Command::Delay { .. } => "delay",
             Command::Deliver(_) => "deliver",
             Command::Duplicate(_) => "duplicate",
-            Command::Bend { .. } => "bend",
+            Command::Tamper { .. } => "bend",
             Command::Hold(_) => "hold",
             Command::Release(_) => "release",
             Command::Fire { .. } => "fire",
             Command::Set { .. } => "set",
-            Command::Redraw(_) => "redraw",
+            Command::Reseed(_) => "redraw",
             Command::Heal(_) => "heal",
             Command::Site { .. } => "site",
             Command::Apart { .. } => "apart",
-            Command::Verb { verb, .. } => verb,
+            Command::LabCommand { verb, .. } => verb,
         }
     }
 }

@@ -143,8 +143,8 @@ impl CommandValidator<'_> {
             Command::Crash { who, .. } => self.check_is_node("crash", who),
             Command::Restart(who) => self.check_is_node("restart", who),
             Command::Disk { who, .. } => self.check_is_node("disk", who),
-            Command::Lie { how, .. } if &**how == "off" => self.check_selectors(command),
-            Command::Lie { how, .. } | Command::Bend { how, .. } => {
+            Command::Byzantine { how, .. } if &**how == "off" => self.check_selectors(command),
+            Command::Byzantine { how, .. } | Command::Tamper { how, .. } => {
                 self.check_selectors(command)?;
                 self.check_known_name(NameKind::ByzantineBehaviour, how, self.byzantine_behaviours)
             }
@@ -153,10 +153,10 @@ impl CommandValidator<'_> {
                 self.check_timer(moves::split_timer(timer).0)
             }
             Command::Set { parameter, value } => self.check_parameter_assignment(parameter, value),
-            Command::Verb { .. } if let Some(of_mode) = ModeCommand::of(command) => {
+            Command::LabCommand { .. } if let Some(of_mode) = ModeCommand::of(command) => {
                 self.check_mode_command(of_mode)
             }
-            Command::Verb { verb, who, words } => self.check_lab_command(verb, who, words),
+            Command::LabCommand { verb, who, words } => self.check_lab_command(verb, who, words),
             Command::Site { name, who } => {
                 if self.role_ids.contains(&&**name) {
                     let expected = "a site name that is not also a role, such as east";

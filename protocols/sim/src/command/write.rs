@@ -113,17 +113,17 @@ impl Display for LinkQualityOverrides {
 impl Display for Command {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            Command::Cut { groups, span } => {
+            Command::Partition { groups, span } => {
                 f.write_str("cut ")?;
                 write_partition_groups(f, groups)?;
                 write_duration_suffix(f, *span)
             }
-            Command::CutOneWay { from, to, span } => {
+            Command::PartitionOneWay { from, to, span } => {
                 f.write_str("cut ")?;
                 write_one_way_partition_sides(f, from, to)?;
                 write_duration_suffix(f, *span)
             }
-            Command::Mend(cut) => write_reconnect_command(f, cut.as_deref()),
+            Command::Reconnect(cut) => write_reconnect_command(f, cut.as_deref()),
             Command::Crash { who, keep, torn } => {
                 write!(f, "crash {who}")?;
                 if let Some(keep) = keep {
@@ -149,7 +149,7 @@ impl Display for Command {
                 write!(f, "disk {who} {change}")?;
                 write_duration_suffix(f, *span)
             }
-            Command::Lie { who, how, to, span } => {
+            Command::Byzantine { who, how, to, span } => {
                 write!(f, "lie {who} {how}")?;
                 if !to.is_empty() {
                     f.write_str(" to ")?;
@@ -167,9 +167,9 @@ impl Display for Command {
             Command::Delay { which, by } => write!(f, "delay {which} by {}", by.to_command_syntax()),
             Command::Deliver(which) => write!(f, "deliver {which}"),
             Command::Duplicate(which) => write!(f, "duplicate {which}"),
-            Command::Bend { which, how } => write!(f, "bend {which} {how}"),
+            Command::Tamper { which, how } => write!(f, "bend {which} {how}"),
             Command::Hold(links) => write!(f, "hold {links}"),
-            Command::Redraw(number) => write!(f, "redraw {number}"),
+            Command::Reseed(number) => write!(f, "redraw {number}"),
             Command::Release(LinkSelector::All) => f.write_str("release"),
             Command::Release(links) => write!(f, "release {links}"),
             Command::Fire { who, timer } => write!(f, "fire {who} {timer}"),
@@ -179,10 +179,10 @@ impl Display for Command {
                 f.write_str("heal ")?;
                 write_selectors(f, who)
             }
-            Command::Verb { verb, who: crate::command::moves::NO_TARGET, words } => {
+            Command::LabCommand { verb, who: crate::command::moves::NO_TARGET, words } => {
                 write!(f, "{verb} {}", words.join(" "))
             }
-            Command::Verb { verb, who, words } => {
+            Command::LabCommand { verb, who, words } => {
                 write!(f, "{verb} {who}")?;
                 words.iter().try_for_each(|word| write!(f, " {word}"))
             }
@@ -205,11 +205,11 @@ impl Display for TimedCommand {
 fn write_reconnect_command(f: &mut Formatter<'_>, partition: Option<&Command>) -> fmt::Result {
     f.write_str("mend")?;
     match partition {
-        Some(Command::Cut { groups, .. }) => {
+        Some(Command::Partition { groups, .. }) => {
             f.write_str(" ")?;
             write_partition_groups(f, groups)
         }
-        Some(Command::CutOneWay { from, to, .. }) => {
+        Some(Command::PartitionOneWay { from, to, .. }) => {
             f.write_str(" ")?;
             write_one_way_partition_sides(f, from, to)
         }

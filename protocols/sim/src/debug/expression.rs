@@ -18,7 +18,7 @@ pub enum EvaluationError {
 
 /// A compiled expression.
 pub trait Expression: Send {
-    /// Writes the value on `node`, whose [state](crate::Running::actor_state) is given. Writes nothing if it runs no program.
+    /// Writes the value on `node`, whose [state](crate::Simulation::actor_state) is given. Writes nothing if it runs no program.
     ///
     /// # Errors
     /// If the expression has no value in this state.

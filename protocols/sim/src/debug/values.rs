@@ -2,7 +2,7 @@
 
 use super::{Container, Key, Tree, TreeWriter};
 use crate::ids::{ActorId, EventId, MessageId};
-use crate::lab::Running;
+use crate::lab::Simulation;
 use crate::view::ActorView;
 
 /// A value that is not a part of another.
@@ -47,7 +47,7 @@ pub struct Printed {
 
 /// The part of `root` at `path` as it is now, if there is one. A message can be read only while it is in flight. The result shares
 /// its unchanged parts with `previous`, an earlier result for the same path.
-pub fn read(simulation: &dyn Running, root: Root, path: &[Key], previous: Option<&Tree>) -> Option<Tree> {
+pub fn read(simulation: &dyn Simulation, root: Root, path: &[Key], previous: Option<&Tree>) -> Option<Tree> {
     let mut writer = TreeWriter::new(path, previous);
     simulation.write_value(root, &mut writer);
     writer.finish()

@@ -186,11 +186,11 @@ impl SiteCommandExpander<'_> {
     fn expand_command(&self, command: &Command) -> Vec<Command> {
         let mut spelled = command.clone();
         match &mut spelled {
-            Command::Cut { groups, .. } => *groups = self.expand_partition_groups(groups),
-            Command::CutOneWay { from, to, .. } => {
+            Command::Partition { groups, .. } => *groups = self.expand_partition_groups(groups),
+            Command::PartitionOneWay { from, to, .. } => {
                 (*from, *to) = (self.expand_selectors(from), self.expand_selectors(to))
             }
-            Command::Mend(Some(cut)) => {
+            Command::Reconnect(Some(cut)) => {
                 let Some(cut_of_all) = self.expand_command(cut).pop() else { return Vec::new() };
                 **cut = cut_of_all;
             }
@@ -201,7 +201,7 @@ impl SiteCommandExpander<'_> {
                     return Vec::new();
                 }
             }
-            Command::Lie { to, .. } if !to.is_empty() => {
+            Command::Byzantine { to, .. } if !to.is_empty() => {
                 *to = self.expand_selectors(to);
                 if to.is_empty() {
                     return Vec::new();
@@ -216,7 +216,7 @@ impl SiteCommandExpander<'_> {
             | Command::Delay { which, .. }
             | Command::Deliver(which)
             | Command::Duplicate(which)
-            | Command::Bend { which, .. } => self.resolve_message_endpoints(which),
+            | Command::Tamper { which, .. } => self.resolve_message_endpoints(which),
             _ => {}
         }
         let Some(who) = spelled.single_target_mut().cloned() else { return vec![spelled] };

@@ -49,11 +49,11 @@ impl Kernel {
     ) -> (bool, Vec<ProtocolDependentEffect>) {
         let mut effects = Vec::new();
         let done = match command {
-            Command::Cut { span, .. } | Command::CutOneWay { span, .. } => {
+            Command::Partition { span, .. } | Command::PartitionOneWay { span, .. } => {
                 let lifetime = self.start_lifetime(*span, FaultTarget::Partition);
                 self.start_partition(command, lifetime)
             }
-            Command::Mend(which) => self.reconnect(which.as_deref()),
+            Command::Reconnect(which) => self.reconnect(which.as_deref()),
             Command::Crash { who, keep, torn } => self.apply_to_selected_node(who, |kernel, actor_index| {
                 let runs = kernel.is_running(actor_index);
                 if runs {
@@ -112,7 +112,7 @@ impl Kernel {
                 kernel.apply_disk_change(actor_index, change, *span, &mut effects);
                 true
             }),
-            Command::Lie { who, how, to, span } => {
+            Command::Byzantine { who, how, to, span } => {
                 let fault = (&**how != "off").then(|| ByzantineFault {
                     behaviour: Arc::clone(how),
                     targets: self.resolve_actors(to).into(),
@@ -125,7 +125,7 @@ impl Kernel {
             Command::Link { links, quality, span } => self.set_link_quality(links, quality.as_ref(), *span),
             Command::Hold(links) => self.hold_messages_on_links(links),
             Command::Release(links) => self.stop_holding_messages(links),
-            Command::Redraw(number) => {
+            Command::Reseed(number) => {
                 self.rng_key_prefixes = self.rng_key_prefixes.reseeded_with(*number);
                 true
             }
@@ -176,7 +176,10 @@ impl Kernel {
             Command::Apart { sites: names, by } => {
                 self.update_sites(|sites| sites.set_latency_between(names, *by))
             }
-            Command::Fire { .. } | Command::Set { .. } | Command::Verb { .. } | Command::Bend { .. } => false,
+            Command::Fire { .. }
+            | Command::Set { .. }
+            | Command::LabCommand { .. }
+            | Command::Tamper { .. } => false,
             Command::Heal(who) => {
                 self.heal_faults(who, event, trace, &mut effects);
                 true

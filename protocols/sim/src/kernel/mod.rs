@@ -442,7 +442,7 @@ impl Kernel {
                 trigger: trigger.unwrap_or(event),
                 previous,
             });
-            trace.story.end = self.now;
+            trace.timeline.end = self.now;
         }
         event
     }

@@ -72,8 +72,8 @@ impl Kernel {
     /// Returns the partition that a `partition` command describes.
     fn resolve_partition(&self, command: &Command, lifetime: Lifetime) -> Option<Partition> {
         let (sides, is_one_way) = match command {
-            Command::Cut { groups, .. } => (self.resolve_partition_sides(groups), false),
-            Command::CutOneWay { from, to, .. } => {
+            Command::Partition { groups, .. } => (self.resolve_partition_sides(groups), false),
+            Command::PartitionOneWay { from, to, .. } => {
                 (vec![self.resolve_actors(from), self.resolve_actors(to)], true)
             }
             _ => return None,

@@ -46,7 +46,7 @@ impl Kernel {
         }
         let now = self.now;
         let Some(trace) = trace.trace.as_deref_mut() else { return };
-        let Some(record) = trace.story.operations.get_mut(operation.0 as usize) else { return };
+        let Some(record) = trace.timeline.operations.get_mut(operation.0 as usize) else { return };
         if record.outcome != OperationOutcome::Pending {
             return;
         }
@@ -98,7 +98,7 @@ impl Kernel {
         trace: &mut TraceRecorder<'_>,
     ) {
         let trace = trace.trace.as_deref_mut();
-        if let Some(lane) = trace.and_then(|trace| trace.story.lanes.get_mut(usize::from(actor_index))) {
+        if let Some(lane) = trace.and_then(|trace| trace.timeline.lanes.get_mut(usize::from(actor_index))) {
             lane.bands.push(ActorStatePeriod { from: self.now, event, state });
         }
     }

@@ -364,7 +364,7 @@ impl Kernel {
         trace: &mut TraceRecorder<'_>,
     ) {
         let Some(trace) = trace.trace.as_deref_mut() else { return };
-        let story = &mut trace.story;
+        let story = &mut trace.timeline;
         let kind = intern_message_kind(flight.kind, &mut story.kinds);
         let rank = if from.is_client() {
             RoleCategory::Client
@@ -380,7 +380,7 @@ impl Kernel {
             to,
             kind,
             end: MessageOutcome::InFlight,
-            asks: flight.is_request,
+            is_request: flight.is_request,
             routine: flight.is_background_traffic,
             rank,
         });
@@ -396,7 +396,7 @@ impl Kernel {
     ) {
         let Some(trace) = trace.trace.as_deref_mut() else { return };
         let now = self.now();
-        let story = &mut trace.story;
+        let story = &mut trace.timeline;
         if let Some(sent) = story.arrows.record_outcome(id, outcome, now, event) {
             story.longest_flight = story.longest_flight.max(now.since(sent).0);
         }

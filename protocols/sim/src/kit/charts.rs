@@ -84,7 +84,7 @@ macro_rules! figures {
             x: $x,
             y: $y,
             published: $published,
-            ours: $ours,
+            simulated: $ours,
             tolerance: $tolerance,
         }),+];
 

@@ -15,7 +15,7 @@ pub trait LabSettings: Sized {
     const POTHOLES: &'static [Pothole] = &[];
     /// The `PARAM=VALUE` assignments that stop clients from sending requests automatically. This is `load=off` if the lab has a
     /// `load` switch, and empty by default.
-    const QUIET: &'static [&'static str] = &[];
+    const NO_LOAD_SETTINGS: &'static [&'static str] = &[];
 
     /// Builds the settings from the run's parameter values. If the settings type has an inherent function named `of`, that one is
     /// used instead. A lab defines one to compute some fields from others, or to resolve conflicting values.

@@ -3,7 +3,7 @@
 use crate::command::chaos::ChaosLevel;
 use crate::command::{TimedCommand, parse_timed_command};
 use crate::lab::parameter::Parameters;
-use crate::lab::{Lab, RunSetup, Running};
+use crate::lab::{Lab, RunSetup, Simulation};
 use crate::time::{RunPosition, Span, Time};
 use crate::trace::{Trace, TraceRecorder};
 
@@ -94,7 +94,7 @@ impl Experiment {
     }
 
     /// Simulates a newly started cluster to the end of its run, and returns the trace.
-    pub fn record_trace(cluster: &mut dyn Running) -> Trace {
+    pub fn record_trace(cluster: &mut dyn Simulation) -> Trace {
         let mut trace = Trace::default();
         cluster.advance(
             RunPosition::end_of(cluster.setup().end),
@@ -102,7 +102,11 @@ impl Experiment {
             &mut TraceRecorder::for_trace(&mut trace),
         );
         // No actor has started at time zero, for example, so a crash at that time has no effect.
-        debug_assert!(trace.story.marks.iter().all(|mark| !mark.nothing_to_do), "{:?}", trace.story.marks);
+        debug_assert!(
+            trace.timeline.marks.iter().all(|mark| !mark.nothing_to_do),
+            "{:?}",
+            trace.timeline.marks
+        );
         trace
     }
 }

@@ -107,7 +107,7 @@ impl Trace {
     /// Counts the client operations for which `test` returns true. The count is an `f64`, so that it can be used directly as a
     /// metric.
     pub fn count_operations(&self, test: impl Fn(&OperationRecord) -> bool) -> f64 {
-        self.story.operations.iter().filter(|operation| test(operation)).count() as f64
+        self.timeline.operations.iter().filter(|operation| test(operation)).count() as f64
     }
 
     /// Counts the client operations with this outcome, such as those that failed or whose outcome is unknown.
@@ -117,8 +117,8 @@ impl Trace {
 
     /// Counts the messages of these kinds that were sent.
     pub fn count_messages(&self, kinds: &[&str]) -> f64 {
-        let kind_of = |index: u16| self.story.kinds.get(usize::from(index));
-        let sent = self.story.arrows.iter().filter_map(|arrow| kind_of(arrow.kind));
+        let kind_of = |index: u16| self.timeline.kinds.get(usize::from(index));
+        let sent = self.timeline.arrows.iter().filter_map(|arrow| kind_of(arrow.kind));
         sent.filter(|kind| kinds.contains(kind)).count() as f64
     }
 
@@ -131,7 +131,7 @@ impl Trace {
     /// considered.
     pub fn longest_outage(&self, end: Time, is_relevant: fn(&OperationRecord) -> bool) -> Span {
         let successes =
-            self.story.operations.iter().filter(|operation| operation.is_ok() && is_relevant(operation));
+            self.timeline.operations.iter().filter(|operation| operation.is_ok() && is_relevant(operation));
         let mut times: Vec<Time> = successes.filter_map(|operation| operation.completed).collect();
         times.extend([Time::ZERO, end]);
         times.sort_unstable();
@@ -140,13 +140,13 @@ impl Trace {
 
     /// [`Self::longest_outage`], or `None` if no client attempted a relevant operation.
     pub fn observed_outage(&self, end: Time, is_relevant: fn(&OperationRecord) -> bool) -> Option<Span> {
-        self.story.operations.iter().any(is_relevant).then(|| self.longest_outage(end, is_relevant))
+        self.timeline.operations.iter().any(is_relevant).then(|| self.longest_outage(end, is_relevant))
     }
 
     /// The total time before `end` during which no node considered itself a leader.
     pub fn time_without_leader(&self, end: Time) -> Span {
         let mut tenures: Vec<(Time, Time)> = Vec::new();
-        for lane in &self.story.lanes {
+        for lane in &self.timeline.lanes {
             for (index, band) in lane.bands.iter().enumerate() {
                 let leads =
                     matches!(band.state, TimelineActorState::Role(role) if role.rank == RoleCategory::Leader);

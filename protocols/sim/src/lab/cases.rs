@@ -8,7 +8,7 @@ use crate::command::{TimedCommand, parse_timed_command};
 use crate::environment::random::{KeyedRng, RandomPurpose};
 use crate::ids::{ActorId, EventId};
 use crate::lab::parameter::Parameters;
-use crate::lab::{Lab, RunSetup, Running, StopReason};
+use crate::lab::{Lab, RunSetup, Simulation, StopReason};
 use crate::protocol::Fact;
 use crate::rules::RuleFiring;
 use crate::time::{RunPosition, Time};
@@ -87,9 +87,9 @@ pub struct Call<'a> {
     /// What the handler is called for.
     pub kind: EventKind,
     /// The cluster just before the call.
-    pub before: &'a dyn Running,
+    pub before: &'a dyn Simulation,
     /// The cluster just after it.
-    pub after: &'a dyn Running,
+    pub after: &'a dyn Simulation,
     /// The run up to and including the call.
     pub trace: &'a Trace,
 }
@@ -254,13 +254,13 @@ impl<'a> Call<'a> {
     pub fn message<M: 'static>(&self) -> Option<(ActorId, &'a M)> {
         let EventKind::Deliver(id) = self.kind else { return None };
         let message = self.before.message_in_flight(id)?.downcast_ref()?;
-        Some((self.trace.story.arrow(id)?.from, message))
+        Some((self.trace.timeline.arrow(id)?.from, message))
     }
 
     /// The messages that the call put in flight, with their receivers. Those that wait for an fsync have not left yet.
     pub fn sent<M: 'static>(&self) -> Vec<(ActorId, &'a M)> {
         let sent =
-            |id| Some((self.trace.story.arrow(id)?.to, self.after.message_in_flight(id)?.downcast_ref()?));
+            |id| Some((self.trace.timeline.arrow(id)?.to, self.after.message_in_flight(id)?.downcast_ref()?));
         (self.before.messages().0..self.after.messages().0).map(crate::MessageId).filter_map(sent).collect()
     }
 

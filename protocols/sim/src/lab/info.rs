@@ -60,7 +60,7 @@ pub struct LabInfo {
     /// The guarantees (`always`) and coverage goals (`sometimes`), in the order in which the monitor indexes them.
     pub invariants: &'static [Invariant],
     /// The IDs of the guarantees that apply only after all faults have healed.
-    pub once_mended: &'static [&'static str],
+    pub after_healing: &'static [&'static str],
     /// The IDs of the guarantees that the lab offers only with some settings. A run is required to satisfy one only if
     /// [`Protocol::claims`](crate::Protocol::claims) lists it for the run's parameters.
     pub only_claimed: &'static [&'static str],
@@ -88,7 +88,7 @@ pub struct LabInfo {
     /// applies them.
     pub quick: &'static [&'static str],
     /// The `PARAM=VALUE` assignments that stop clients from sending requests automatically, such as `load=off`.
-    pub quiet: &'static [&'static str],
+    pub no_load_settings: &'static [&'static str],
 }
 
 impl LabInfo {
@@ -100,7 +100,7 @@ impl LabInfo {
             parameters: &[],
             potholes: &[],
             invariants: &[],
-            once_mended: &[],
+            after_healing: &[],
             only_claimed: &[],
             verbs: &[],
             measures: &[],
@@ -112,7 +112,7 @@ impl LabInfo {
             timers: &[],
             roles: &[],
             quick: &[],
-            quiet: &[],
+            no_load_settings: &[],
         }
     }
 }
@@ -237,7 +237,7 @@ pub struct GuaranteeClaim {
     /// `conservation`.
     pub guarantee: &'static str,
     /// The faults that the guarantee tolerates. Any other fault may violate it.
-    pub stands: Vec<FaultClass>,
+    pub tolerates: Vec<FaultClass>,
     /// The guarantee's time bound, if it has one. For liveness (`progress`), it is the time allowed for recovery once the faults
     /// have ended. For `bounded-staleness`, it is how long a value can still be read after it was overwritten. For `convergent`,
     /// it is the time from the last write until all replicas agree.
@@ -250,7 +250,7 @@ pub struct GuaranteeClaim {
 impl GuaranteeClaim {
     /// A guarantee that holds at all times, despite these faults.
     pub fn always(guarantee: &'static str, tolerated_faults: &[FaultClass]) -> Self {
-        Self { guarantee, stands: tolerated_faults.to_vec(), within: None, partial_heal: false }
+        Self { guarantee, tolerates: tolerated_faults.to_vec(), within: None, partial_heal: false }
     }
 
     /// Creates a guarantee with a time bound. See [`within`](field@GuaranteeClaim::within) for what the bound means for each guarantee.
@@ -267,7 +267,7 @@ impl GuaranteeClaim {
     ) -> Self {
         Self {
             guarantee: "progress",
-            stands: tolerated_faults.to_vec(),
+            tolerates: tolerated_faults.to_vec(),
             within: Some(recovery_time),
             partial_heal: holds_with_majority_healed,
         }

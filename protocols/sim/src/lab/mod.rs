@@ -1,5 +1,5 @@
 //! The type-erased interface that everything above the kernel uses, and the types of a lab's metadata. [`ProtocolLab`] turns any
-//! [`Protocol`] into a [`Lab`], and [`Lab::start`] returns a [`Running`] cluster.
+//! [`Protocol`] into a [`Lab`], and [`Lab::start`] returns a [`Simulation`] cluster.
 
 pub mod cases;
 pub mod code;
@@ -57,7 +57,7 @@ pub struct RunSetup {
     pub commands: Arc<[TimedCommand]>,
 }
 
-/// The reason why [`Running::advance`] returned.
+/// The reason why [`Simulation::advance`] returned.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StopReason {
     /// The run reached the position that the caller asked for.
@@ -101,10 +101,10 @@ pub struct NextEvent {
     pub actor: Option<ActorId>,
 }
 
-/// A simulation in progress, with the type of its protocol erased. [`Running::fork`] copies it cheaply.
-pub trait Running: Send {
+/// A simulation in progress, with the type of its protocol erased. [`Simulation::fork`] copies it cheaply.
+pub trait Simulation: Send {
     /// Makes an independent copy.
-    fn fork(&self) -> Box<dyn Running>;
+    fn fork(&self) -> Box<dyn Simulation>;
     /// The inputs that the run started with.
     fn setup(&self) -> &RunSetup;
     /// The run's current position: the virtual time, and how many events at that instant have already happened.
@@ -125,7 +125,7 @@ pub trait Running: Send {
     /// Replaces the run's scheduled commands. Those at or before the current position have already run, so they must be the same
     /// in the new list.
     fn set_commands(&mut self, commands: Arc<[TimedCommand]>);
-    /// Adds commands to the run. They must not be scheduled in the past, and they may not appear in [`Running::setup`].
+    /// Adds commands to the run. They must not be scheduled in the past, and they may not appear in [`Simulation::setup`].
     fn add_commands(&mut self, added: &[TimedCommand]) {
         let mut commands = [&self.setup().commands, added].concat();
         TimedCommand::sort(&mut commands);
@@ -141,7 +141,7 @@ pub trait Running: Send {
     fn whiteboard(&self, _past: &TraceSoFar<'_>) -> Option<Whiteboard> {
         None
     }
-    /// Advances like [`Running::advance`] without recording a trace. Returns a record of each time that an actor applied one of
+    /// Advances like [`Simulation::advance`] without recording a trace. Returns a record of each time that an actor applied one of
     /// the protocol's rules, as listed on the lab's [rule card](crate::rules).
     fn advance_collecting_rules(&mut self, until: RunPosition, max_events: u64) -> Vec<RuleFiring> {
         self.advance(until, max_events, &mut TraceRecorder::discarding());
@@ -200,7 +200,7 @@ pub trait Running: Send {
     fn extra_cost(&self) -> u64 {
         0
     }
-    /// Advances like [`Running::advance`] without recording a trace, and returns what the nodes' programs print.
+    /// Advances like [`Simulation::advance`] without recording a trace, and returns what the nodes' programs print.
     fn advance_collecting_output(
         &mut self,
         until: RunPosition,
@@ -231,7 +231,7 @@ pub trait Running: Send {
         Vec::new()
     }
     /// A copy in which a setting has just changed, without an event for that. `None` if the setting cannot change now.
-    fn fork_with_setting(&self, _id: &str, _value: &str) -> Option<Box<dyn Running>> {
+    fn fork_with_setting(&self, _id: &str, _value: &str) -> Option<Box<dyn Simulation>> {
         None
     }
     /// A hash of everything that an event at `actor` can affect: the trace hash, its state, disk and timers, and the messages in
@@ -287,7 +287,7 @@ pub trait Running: Send {
     /// Returns the point in the run's timeline at which to schedule a command that the user issues now. A command scheduled there
     /// runs before the next event.
     fn hand_moment(&mut self) -> RunPosition;
-    /// The approximate memory cost of one copy made by [`Running::fork`], in bytes. Data shared between copies is not counted.
+    /// The approximate memory cost of one copy made by [`Simulation::fork`], in bytes. Data shared between copies is not counted.
     fn weight(&self) -> u64;
 }
 
@@ -306,7 +306,7 @@ pub trait Lab: Sync + Send {
     fn card(&self) -> &'static str {
         ""
     }
-    /// Whether [`Running::whiteboard`] returns a diagram.
+    /// Whether [`Simulation::whiteboard`] returns a diagram.
     fn has_whiteboard(&self) -> bool {
         false
     }
@@ -331,7 +331,7 @@ pub trait Lab: Sync + Send {
     /// The lab's guarantees and coverage goals.
     fn invariants(&self) -> &'static [Invariant];
     /// The IDs of the guarantees that apply only after all faults have healed.
-    fn once_mended(&self) -> &'static [&'static str] {
+    fn after_healing(&self) -> &'static [&'static str] {
         &[]
     }
     /// The IDs of the guarantees that the lab offers only with some settings. A run is required to satisfy one only if
@@ -402,7 +402,7 @@ pub trait Lab: Sync + Send {
     /// The number of nodes, spare nodes and clients.
     fn population(&self, parameters: &Parameters) -> ActorCounts;
     /// Creates a run at time zero, before its first event.
-    fn start(&self, setup: RunSetup) -> Box<dyn Running>;
+    fn start(&self, setup: RunSetup) -> Box<dyn Simulation>;
     /// Computes the metrics in [`Lab::measures`], in that order.
     fn measure(&self, trace: &Trace, end: Time) -> Vec<f64>;
     /// The `PARAM=VALUE` assignments that make a run faster to simulate without changing what happens in it. For example,
@@ -530,8 +530,8 @@ impl<P: Protocol> Lab for ProtocolLab<P> {
     fn invariants(&self) -> &'static [Invariant] {
         P::invariants()
     }
-    fn once_mended(&self) -> &'static [&'static str] {
-        P::once_mended()
+    fn after_healing(&self) -> &'static [&'static str] {
+        P::after_healing()
     }
     fn only_claimed(&self) -> &'static [&'static str] {
         P::only_claimed()
@@ -613,7 +613,7 @@ impl<P: Protocol> Lab for ProtocolLab<P> {
     fn population(&self, parameters: &Parameters) -> ActorCounts {
         P::population(&P::settings(parameters))
     }
-    fn start(&self, setup: RunSetup) -> Box<dyn Running> {
+    fn start(&self, setup: RunSetup) -> Box<dyn Simulation> {
         P::new_world(setup)
     }
     fn measure(&self, trace: &Trace, end: Time) -> Vec<f64> {

@@ -111,19 +111,19 @@ impl NameTranslator {
     fn translate_command(&self, command: &mut Command) {
         command.visit_actors(&mut |who| self.translate_selector(who));
         match command {
-            Command::Lie { how, .. } => self.translate_id_or_alias(NameKind::ByzantineBehaviour, how),
+            Command::Byzantine { how, .. } => self.translate_id_or_alias(NameKind::ByzantineBehaviour, how),
             Command::Drop(which)
             | Command::DropNext { which, .. }
             | Command::Delay { which, .. }
             | Command::Deliver(which)
             | Command::Duplicate(which) => self.translate_message_selector(which),
-            Command::Bend { which, how } => {
+            Command::Tamper { which, how } => {
                 self.translate_message_selector(which);
                 self.translate_id_or_alias(NameKind::ByzantineBehaviour, how);
             }
             Command::Fire { timer, .. } => self.translate_timer(timer),
             Command::Set { parameter, value } => self.translate_assignment(parameter, value),
-            Command::Verb { verb, .. } => self.translate_id_or_alias(NameKind::LabCommand, verb),
+            Command::LabCommand { verb, .. } => self.translate_id_or_alias(NameKind::LabCommand, verb),
             _ => {}
         }
     }

@@ -433,7 +433,7 @@ impl<P: Protocol> Context<'_, P> {
         if let Some(trace) = self.recorder.trace.as_deref_mut() {
             let process = self.kernel.history_process_id(self.actor_index);
             let key: Arc<str> = key.into();
-            trace.story.operations.push(crate::trace::timeline_data::OperationRecord {
+            trace.timeline.operations.push(crate::trace::timeline_data::OperationRecord {
                 id: operation,
                 client: self.kernel.actor_id(self.actor_index),
                 process,

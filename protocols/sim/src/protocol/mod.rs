@@ -26,7 +26,7 @@ use crate::lab::info::{
 use crate::lab::parameter::{Parameter, Parameters};
 use crate::lab::pothole::Pothole;
 use crate::lab::roster::Roster;
-use crate::lab::{RunSetup, Running};
+use crate::lab::{RunSetup, Simulation};
 use crate::names::{DisplayNames, Name};
 use crate::protocol::context::Context;
 use crate::time::{Span, Time};
@@ -58,7 +58,7 @@ pub enum Event<P: Protocol> {
     },
     /// A command that the lab defines, such as `put`, was addressed to this actor. Built-in commands such as `crash` do not
     /// arrive this way.
-    Verb {
+    LabCommand {
         /// The command's name.
         verb: std::sync::Arc<str>,
         /// The command's arguments. For a command to a client, they are the words after the client's name. For a command to a
@@ -219,8 +219,8 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
         Self::INFO.invariants
     }
     /// The IDs of the guarantees that are promised only once every injected fault has ended.
-    fn once_mended() -> &'static [&'static str] {
-        Self::INFO.once_mended
+    fn after_healing() -> &'static [&'static str] {
+        Self::INFO.after_healing
     }
     /// The IDs of the guarantees that hold only with some settings. Violating one of them counts as a failure only if
     /// [`Protocol::claims`] lists it for the run's parameters.
@@ -315,7 +315,7 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// Implements [`Lab::start`](crate::Lab::start). `#[sim::protocol]` overrides it with a copy that is not generic, so the kernel
     /// is compiled in the lab's crate, and not again in every crate that turns `LAB` into a `dyn Lab`.
     #[doc(hidden)]
-    fn new_world(setup: RunSetup) -> Box<dyn Running> {
+    fn new_world(setup: RunSetup) -> Box<dyn Simulation> {
         Box::new(crate::World::<Self>::new(setup))
     }
 
@@ -389,7 +389,7 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
 
     /// The `PARAM=VALUE` assignments that stop clients from sending requests automatically, such as `load=off`.
     fn quiet() -> &'static [&'static str] {
-        Self::INFO.quiet
+        Self::INFO.no_load_settings
     }
 
     /// The command that a user would type to send the same request as this operation, such as `put c1 list=milk`. `None` if the

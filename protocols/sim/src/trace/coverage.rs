@@ -72,8 +72,8 @@ impl FaultKind {
         Some(match command {
             _ if !command.is_fault() => return None,
             Command::Crash { .. } => Self::Crash,
-            Command::Cut { .. } => Self::Partition,
-            Command::CutOneWay { .. } => Self::OneWayPartition,
+            Command::Partition { .. } => Self::Partition,
+            Command::PartitionOneWay { .. } => Self::OneWayPartition,
             Command::Delay { .. } => Self::Delay,
             Command::Pause { .. } => Self::Pause,
             Command::Slow { .. } => Self::SlowNode,
@@ -90,7 +90,7 @@ impl FaultKind {
                 DiskFaultOrRepair::CorruptLatestDurableWrite => Self::CorruptDisk,
                 DiskFaultOrRepair::Slow(_) | DiskFaultOrRepair::Healthy => return None,
             },
-            Command::Lie { .. } | Command::Bend { .. } => Self::Byzantine,
+            Command::Byzantine { .. } | Command::Tamper { .. } => Self::Byzantine,
             _ => return None,
         })
     }

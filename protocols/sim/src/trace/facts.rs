@@ -34,7 +34,7 @@ pub struct FactRecord<'a> {
     /// The sentence that describes the fact to the user.
     pub sentence: LazyFactDescription<'a>,
     /// Whether playback stops at this fact when the user skips to the next significant event.
-    pub matters: bool,
+    pub is_key_event: bool,
 }
 
 impl<'a> FactRecord<'a> {
@@ -144,13 +144,13 @@ impl fmt::Debug for FactRecord<'_> {
         let mut record = f.debug_struct("FactRecord");
         record.field("at", &self.at).field("event", &self.event).field("actor", &self.actor);
         record.field("name", &self.name).field("values", &self.values).field("sentence", &self.sentence);
-        record.field("matters", &self.matters).finish()
+        record.field("matters", &self.is_key_event).finish()
     }
 }
 
 impl PartialEq for FactRecord<'_> {
     fn eq(&self, other: &Self) -> bool {
-        let index = |fact: &Self| (fact.at, fact.event, fact.actor, fact.name, fact.matters);
+        let index = |fact: &Self| (fact.at, fact.event, fact.actor, fact.name, fact.is_key_event);
         index(self) == index(other) && *self.values == *other.values && *self.sentence == *other.sentence
     }
 }
@@ -221,7 +221,7 @@ impl FactLog {
         let event = EventId(event_index.into());
         let sentence =
             LazyFactDescription { fact_storage: storage, actor, event, log: self, cache: OnceCell::new() };
-        Some(FactRecord { at, event, actor, name, values, sentence, matters: is_significant })
+        Some(FactRecord { at, event, actor, name, values, sentence, is_key_event: is_significant })
     }
 
     pub(crate) fn annotation<T: 'static>(&self, event: EventId) -> Option<&T> {
@@ -499,7 +499,8 @@ mod tests {
     #[test]
     fn those_that_matter_are_found_either_way() {
         let facts = facts();
-        let mattering: Vec<usize> = (0..facts.len()).filter(|at| facts.get(*at).unwrap().matters).collect();
+        let mattering: Vec<usize> =
+            (0..facts.len()).filter(|at| facts.get(*at).unwrap().is_key_event).collect();
         let (mut forward, mut from) = (Vec::new(), 0);
         while let Some(place) = facts.next_significant_fact_index(from) {
             forward.push(place);

@@ -379,7 +379,7 @@ pub struct Trace {
     /// The events, indexed by [`EventId`].
     pub events: EventLog,
     /// The data that the timeline draws.
-    pub story: TimelineData,
+    pub timeline: TimelineData,
     /// The reported facts, in order.
     pub facts: FactLog,
     /// The invocations and completions of client operations in order, each with the event in which it happened.
@@ -429,10 +429,10 @@ impl Trace {
     /// The approximate memory use, in bytes.
     pub fn size_bytes(&self) -> u64 {
         let operations =
-            self.story.operations.capacity() * size_of::<crate::trace::timeline_data::OperationRecord>();
+            self.timeline.operations.capacity() * size_of::<crate::trace::timeline_data::OperationRecord>();
         let history = self.history.capacity() * size_of::<(EventId, HistoryStep)>();
         self.events.size_bytes()
-            + self.story.arrows.size_bytes()
+            + self.timeline.arrows.size_bytes()
             + self.facts.size_bytes()
             + (operations + history) as u64
     }
@@ -461,7 +461,7 @@ impl Trace {
         self.facts.lab_error.take_if(|(event, _)| !before(*event));
         self.violations.truncate(self.violations.partition_point(|v| before(v.event)));
         self.history.truncate(self.history.partition_point(|(event, _)| before(*event)));
-        let story = &mut self.story;
+        let story = &mut self.timeline;
         story.marks.truncate(story.marks.partition_point(|m| before(m.event)));
         story.whole.truncate(story.whole.partition_point(|(event, _)| before(*event)));
         for lane in &mut story.lanes {

@@ -262,7 +262,7 @@ pub struct MessageArrow {
     /// Whether the message is still in flight, was delivered, or was lost and why.
     pub end: MessageOutcome,
     /// Whether it is a request rather than a response.
-    pub asks: bool,
+    pub is_request: bool,
     /// Whether it is background traffic such as a heartbeat, which is drawn fainter.
     pub routine: bool,
     /// The category of the sender's role when it sent the message, such as leader or follower. It determines the arrow's colour.
@@ -305,7 +305,7 @@ const ROLE_CATEGORIES_BY_DISCRIMINANT: [RoleCategory; 5] = [
 impl From<MessageArrow> for PackedMessageArrow {
     #[inline]
     fn from(arrow: MessageArrow) -> Self {
-        let asks = u8::from(arrow.asks) << 6 | u8::from(arrow.routine) << 7;
+        let asks = u8::from(arrow.is_request) << 6 | u8::from(arrow.routine) << 7;
         Self {
             sent_at: arrow.sent,
             ended_at: arrow.ended,
@@ -332,7 +332,7 @@ impl From<PackedMessageArrow> for MessageArrow {
             to: packed.to,
             kind: packed.message_kind_index,
             end: MESSAGE_OUTCOMES_BY_DISCRIMINANT[flags & 7],
-            asks: flags & 1 << 6 != 0,
+            is_request: flags & 1 << 6 != 0,
             routine: flags & 1 << 7 != 0,
             rank: ROLE_CATEGORIES_BY_DISCRIMINANT
                 .get(flags >> 3 & 7)
@@ -657,7 +657,7 @@ mod tests {
                     to: ActorId::node(kind + 1),
                     kind,
                     end,
-                    asks: at % 2 == 0,
+                    is_request: at % 2 == 0,
                     routine: kind % 2 == 0,
                     rank,
                 });

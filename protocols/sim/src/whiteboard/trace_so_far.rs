@@ -110,7 +110,7 @@ impl<'a> TraceSoFar<'a> {
     /// Returns the client operations invoked between `from` and `to`, oldest first. An operation that completes after the moment
     /// being displayed is reported as still pending.
     pub fn operations(&self, (from, to): (Time, Time)) -> Vec<OperationRecord> {
-        let all = &self.trace.story.operations;
+        let all = &self.trace.timeline.operations;
         let end = all.partition_point(|it| it.invoked_by < self.next_event_id && it.invoked <= to);
         let range = limit_to_newest_records(all.partition_point(|it| it.invoked < from)..end);
         all[range].iter().map(|operation| self.operation_as_of_now(operation)).collect()
@@ -120,7 +120,7 @@ impl<'a> TraceSoFar<'a> {
     pub fn counterexample_operations(&self) -> Vec<OperationRecord> {
         let ids = self.violation.map_or(&[][..], |violation| violation.operations);
         ids.iter()
-            .filter_map(|id| self.trace.story.operations.get(id.0 as usize))
+            .filter_map(|id| self.trace.timeline.operations.get(id.0 as usize))
             .map(|it| self.operation_as_of_now(it))
             .collect()
     }
@@ -146,7 +146,7 @@ impl<'a> TraceSoFar<'a> {
         &self,
         (from, to): (Time, Time),
     ) -> Vec<(MessageId, MessageArrow, &'static str)> {
-        let story = &self.trace.story;
+        let story = &self.trace.timeline;
         let end =
             story.arrows.partition_point(|arrow| arrow.sent_by < self.next_event_id && arrow.sent <= to);
         let range = limit_to_newest_records(story.arrows.partition_point(|arrow| arrow.sent < from)..end);
@@ -159,7 +159,7 @@ impl<'a> TraceSoFar<'a> {
 
     /// A message as of the moment being displayed, or `None` if it has not been sent by then.
     pub fn message(&self, id: MessageId) -> Option<MessageArrow> {
-        let arrow = self.trace.story.arrow(id)?;
+        let arrow = self.trace.timeline.arrow(id)?;
         (arrow.sent_by < self.next_event_id && arrow.sent <= self.now).then(|| self.message_as_of_now(arrow))
     }
 
@@ -184,7 +184,7 @@ impl<'a> TraceSoFar<'a> {
         actor: ActorId,
         (from, to): (Time, Time),
     ) -> Vec<(Time, Time, TimelineActorState)> {
-        let bands = self.trace.story.lane(actor).map_or(&[][..], |lane| &lane.bands);
+        let bands = self.trace.timeline.lane(actor).map_or(&[][..], |lane| &lane.bands);
         let bands = &bands[..bands.partition_point(|band| band.event < self.next_event_id)];
         let first = bands.partition_point(|band| band.from <= from).saturating_sub(1);
         let range = limit_to_newest_records(first..bands.partition_point(|band| band.from <= to));

@@ -33,7 +33,7 @@ impl<P: Protocol> World<P> {
         }
         crate::protocol::display_names_under::<P>(&self.parameters).resolve_aliases(&mut timed.command);
         let expanded_commands = self.resolve_sites_and_roles(&timed.command);
-        let mark = recorder.trace.as_deref().map_or(0, |trace| trace.story.marks.len() as u32);
+        let mark = recorder.trace.as_deref().map_or(0, |trace| trace.timeline.marks.len() as u32);
         let mut content = 0;
         crate::trace::digest::mix_into_hash(&mut content, &timed.command);
         let event = self.kernel.begin_event(None, EventKind::Command(mark), None, content, recorder);
@@ -42,7 +42,15 @@ impl<P: Protocol> World<P> {
             let word = timed.command.keyword().into();
             let at = self.kernel.now();
             let (nothing_to_do, why) = (false, Arc::default());
-            trace.story.marks.push(ExecutedCommand { at, event, word, text, nothing_to_do, why, by_chaos });
+            trace.timeline.marks.push(ExecutedCommand {
+                at,
+                event,
+                word,
+                text,
+                nothing_to_do,
+                why,
+                by_chaos,
+            });
         }
         let as_move = self.kernel.assess_move(&expanded_commands, &timer_kinds::<P>(&self.actors));
         if let Some((record, trace)) = as_move.as_ref().zip(recorder.trace.as_deref_mut()) {
@@ -71,7 +79,7 @@ impl<P: Protocol> World<P> {
         }
         if !done && let Some(trace) = recorder.trace.as_deref_mut() {
             let why = self.explain_no_effect(&timed.command, &expanded_commands);
-            if let Some(mark) = trace.story.marks.get_mut(mark as usize) {
+            if let Some(mark) = trace.timeline.marks.get_mut(mark as usize) {
                 (mark.nothing_to_do, mark.why) = (true, why.into());
             }
         }
@@ -99,8 +107,8 @@ impl<P: Protocol> World<P> {
             _ if self.monitor.refusal(self.kernel.now(), command).is_some() => false,
             Command::Fire { who, timer } => self.try_fire_timer(who, timer, recorder),
             Command::Set { parameter, value } => self.try_set_live_parameter(parameter, value),
-            Command::Bend { which, how } => self.try_tamper_with_message(which, how),
-            Command::Verb { verb, who, words } => {
+            Command::Tamper { which, how } => self.try_tamper_with_message(which, how),
+            Command::LabCommand { verb, who, words } => {
                 built_in_program_refusal::<P>(&self.parameters, verb, words).is_none()
                     && self.try_issue_lab_command(verb, who, words, event, recorder)
             }
@@ -129,7 +137,8 @@ impl<P: Protocol> World<P> {
         let Command::Release(LinkSelector::Of(who @ ActorSelector::Actor(actor))) = command else {
             return false;
         };
-        let request = Command::Verb { verb: "release".into(), who: who.clone(), words: Default::default() };
+        let request =
+            Command::LabCommand { verb: "release".into(), who: who.clone(), words: Default::default() };
         actor.is_client()
             && crate::command::validate_command::<P>(&request, &self.parameters).is_ok()
             && self.try_execute_resolved_command(&request, event, recorder)
@@ -188,7 +197,7 @@ impl<P: Protocol> World<P> {
         }
         let now = self.kernel.now();
         if let Some(trace) = recorder.trace.as_deref_mut() {
-            trace.story.whole.push((event, now));
+            trace.timeline.whole.push((event, now));
         }
         self.notify_monitor_of_healing(event, recorder);
     }

@@ -164,7 +164,7 @@ impl<P: Protocol> Stage<'_, P> {
 
         // The trace finds an operation by its ID.
         if let Some(operation) = &before.operation {
-            self.trace.story.operations = vec![operation.clone(); operation.id.0 as usize + 1];
+            self.trace.timeline.operations = vec![operation.clone(); operation.id.0 as usize + 1];
             self.kernel.set_next_operation_id(operation.id.0 + 1);
         }
     }
@@ -259,7 +259,7 @@ impl<P: Protocol> Stage<'_, P> {
 
     fn into_effects(mut self, has_messaged_itself: bool) -> Effects<P> {
         let mut after = isolate(&self.kernel, &self.storage, self.slot, self.actor);
-        after.operation = self.trace.story.operations.last().cloned();
+        after.operation = self.trace.timeline.operations.last().cloned();
 
         let flights = &self.kernel.in_flight_messages;
         let take =

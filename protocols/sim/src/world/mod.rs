@@ -22,7 +22,7 @@ use crate::kernel::step::KernelStep;
 use crate::kernel::{ActorIndex, Kernel};
 use crate::lab::compare::FieldComparison;
 use crate::lab::parameter::Parameters;
-use crate::lab::{InvariantStatus, NextEvent, RunSetup, Running, StopReason};
+use crate::lab::{InvariantStatus, NextEvent, RunSetup, Simulation, StopReason};
 use crate::protocol::context::Context;
 use crate::protocol::{
     Cluster, Event, Message, Monitor, MonitorEvent, MonitorReport, Protocol, RecoveryInfo, Timer,
@@ -371,7 +371,7 @@ impl<P: Protocol> World<P> {
                         (goal.0 == triggering_event).then_some(GoalOutcome::Reached)
                     });
                 }
-                (event, Event::Verb { verb: command_name, words: args.to_vec() })
+                (event, Event::LabCommand { verb: command_name, words: args.to_vec() })
             }
         };
         self.run_handler(slot, event, recorder, |actor, context| P::handle(actor, input, context));
@@ -512,19 +512,19 @@ impl<P: Protocol> World<P> {
 
     fn init_trace_if_empty(&self, recorder: &mut TraceRecorder<'_>) {
         let Some(trace) = recorder.trace.as_deref_mut() else { return };
-        if trace.story.lanes.is_empty() {
+        if trace.timeline.lanes.is_empty() {
             let ids = self.kernel.actor_indices().map(|slot| self.kernel.actor_id(slot));
-            trace.story.lanes = ids
+            trace.timeline.lanes = ids
                 .map(|id| TimelineLane { actor: id, name: id.to_string().into(), bands: Vec::new() })
                 .collect();
             trace.facts.display_names = crate::protocol::display_names_under::<P>(&self.parameters);
-            trace.story.sites = P::sites(&P::settings(&self.setup.parameters));
+            trace.timeline.sites = P::sites(&P::settings(&self.setup.parameters));
         }
     }
 }
 
-impl<P: Protocol> Running for World<P> {
-    fn fork(&self) -> Box<dyn Running> {
+impl<P: Protocol> Simulation for World<P> {
+    fn fork(&self) -> Box<dyn Simulation> {
         Box::new(self.clone())
     }
 
@@ -568,7 +568,7 @@ impl<P: Protocol> Running for World<P> {
                     self.check_deadlines_after_last_event(recorder);
                 }
                 if let Some(trace) = recorder.trace.as_deref_mut() {
-                    trace.story.end = self.kernel.now();
+                    trace.timeline.end = self.kernel.now();
                 }
                 return self.kernel.halt_reason.clone().map_or(stop, StopReason::Stuck);
             }
@@ -717,7 +717,7 @@ impl<P: Protocol> Running for World<P> {
             .collect()
     }
 
-    fn fork_with_setting(&self, id: &str, value: &str) -> Option<Box<dyn Running>> {
+    fn fork_with_setting(&self, id: &str, value: &str) -> Option<Box<dyn Simulation>> {
         let mut fork = Box::new(self.clone());
         fork.try_set_live_parameter(id, value).then_some(fork)
     }

@@ -37,7 +37,7 @@ impl<P: Protocol> World<P> {
             return reason;
         }
         match expanded_commands.first() {
-            Some(Command::Verb { verb, who, words }) => {
+            Some(Command::LabCommand { verb, who, words }) => {
                 built_in_program_refusal::<P>(&self.parameters, verb, words)
                     .unwrap_or_else(|| self.explain_unhandled_lab_command(verb, who))
             }
@@ -157,7 +157,7 @@ fn explain_ineffective_resolved_command(
         Command::Crash { who, .. } | Command::Pause { who, .. } | Command::Restart(who) => about(who),
         Command::Resume(who) => of(who, "was not paused"),
         Command::Slow { who, .. } => of(who, "was already running at that speed"),
-        Command::Lie { who, .. } => of(who, "was not Byzantine"),
+        Command::Byzantine { who, .. } => of(who, "was not Byzantine"),
         Command::Fire { who, timer } => match split_timer(timer) {
             (name, 1) => of(who, &format!("had no {} timer running", names.title(NameKind::Timer, name))),
             (name, number) => of(
@@ -165,24 +165,28 @@ fn explain_ineffective_resolved_command(
                 &format!("had fewer than {number} {} timers running", names.title(NameKind::Timer, name)),
             ),
         },
-        Command::Cut { groups, .. } if kernel.resolve_partition_sides(groups).iter().any(Vec::is_empty) => {
+        Command::Partition { groups, .. }
+            if kernel.resolve_partition_sides(groups).iter().any(Vec::is_empty) =>
+        {
             "one side of the partition was empty".to_owned()
         }
-        Command::Cut { .. } | Command::CutOneWay { .. }
+        Command::Partition { .. } | Command::PartitionOneWay { .. }
             if kernel.links.partitions.len() >= MAX_PARTITIONS =>
         {
             format!("there were already {MAX_PARTITIONS} partitions, which is the limit")
         }
-        Command::Cut { .. } | Command::CutOneWay { .. } => "that partition already existed".to_owned(),
-        Command::Mend(None) => "there was no partition".to_owned(),
-        Command::Mend(Some(_)) => "there was no such partition".to_owned(),
+        Command::Partition { .. } | Command::PartitionOneWay { .. } => {
+            "that partition already existed".to_owned()
+        }
+        Command::Reconnect(None) => "there was no partition".to_owned(),
+        Command::Reconnect(Some(_)) => "there was no such partition".to_owned(),
         Command::Release(_) => "no messages were being held".to_owned(),
         Command::Drop(_)
         | Command::Delay { .. }
         | Command::Deliver(_)
         | Command::Duplicate(_)
         | Command::DropNext { .. } => "there was no such message".to_owned(),
-        Command::Bend { which, .. } => match kernel.resolve_message_handle(which) {
+        Command::Tamper { which, .. } => match kernel.resolve_message_handle(which) {
             Some(_) => "that message cannot be tampered with in that way".to_owned(),
             None => "there was no such message".to_owned(),
         },

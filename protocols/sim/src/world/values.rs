@@ -2,7 +2,7 @@
 
 use super::World;
 use crate::debug::{Root, TreeWriter, write_inspector_fields};
-use crate::lab::Running;
+use crate::lab::Simulation;
 use crate::protocol::{Message, Protocol};
 
 impl<P: Protocol> World<P> {

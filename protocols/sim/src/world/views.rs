@@ -32,7 +32,7 @@ pub(super) fn build_view<P: Protocol>(world: &World<P>) -> ClusterView {
         moment: kernel.run_position(),
         events: kernel.event_count(),
         actors,
-        flights: in_flight_message_views(kernel, &|at| {
+        in_flight: in_flight_message_views(kernel, &|at| {
             world.messages_and_disks.get_message(at).map(super::message_label_and_detail)
         }),
         broken: active_faults(
@@ -40,7 +40,7 @@ pub(super) fn build_view<P: Protocol>(world: &World<P>) -> ClusterView {
             &world.parameters,
             crate::protocol::display_names_under::<P>(&world.parameters),
         ),
-        strips: P::strips(&world.cluster()),
+        state_panels: P::strips(&world.cluster()),
         links: links_to_draw(kernel),
     }
 }
@@ -167,14 +167,14 @@ fn in_flight_message_views(
             number,
             label,
             detail,
-            asks: flight.is_request,
+            is_request: flight.is_request,
             routine: flight.is_background_traffic,
             bytes: flight.size_bytes,
             sent: flight.sent_at,
             arrives: flight.arrives_at,
             held: flight.stage == DeliveryStage::HeldOnLink,
             waiting: flight.stage == DeliveryStage::QueuedAtReceiver,
-            doomed: kernel.links.get(flight.from, flight.to).blocking_partition_count > 0,
+            will_be_lost: kernel.links.get(flight.from, flight.to).blocking_partition_count > 0,
         });
     }
     all
@@ -243,14 +243,14 @@ fn partition_fault_view(kernel: &Kernel, cut: &Partition) -> ActiveFault {
     let text = groups.iter().map(listed).collect::<Vec<_>>().join(between);
     let made = if cut.is_one_way {
         let to = groups.pop().unwrap_or_default();
-        Command::CutOneWay { from: groups.pop().unwrap_or_default(), to, span: None }
+        Command::PartitionOneWay { from: groups.pop().unwrap_or_default(), to, span: None }
     } else {
-        Command::Cut { groups, span: None }
+        Command::Partition { groups, span: None }
     };
     ActiveFault {
         text,
         verb: "reconnect",
-        mend: Command::Mend(Some(Box::new(made))),
+        mend: Command::Reconnect(Some(Box::new(made))),
         pothole: false,
         sides,
         one_way: cut.is_one_way,
@@ -331,7 +331,7 @@ fn collect_active_faults_of_actor(
         chip(format!("{id} disk {}", describe_disk_faults(kernel, slot)), "fix", mend);
     }
     if let Some(lie) = state.faults.byzantine_fault() {
-        let mend = Command::Lie { who: me, how: "off".into(), to: Vec::new(), span: None };
+        let mend = Command::Byzantine { who: me, how: "off".into(), to: Vec::new(), span: None };
         chip(
             format!("{id} Byzantine: {}", names.title(NameKind::ByzantineBehaviour, &lie.behaviour)),
             "stop",
@@ -451,7 +451,7 @@ fn extract_fully_linked_site_pairs(
 pub(super) fn describe_command_without_executing<P: Protocol>(world: &World<P>, command: &Command) -> String {
     let expanded_commands = world.resolve_sites_and_roles(command);
     let mut told: Vec<String> = match command {
-        Command::Cut { .. } | Command::CutOneWay { .. } | Command::Mend(_) => {
+        Command::Partition { .. } | Command::PartitionOneWay { .. } | Command::Reconnect(_) => {
             vec![describe_reachability_after_commands(&world.kernel, &expanded_commands)]
         }
         Command::Heal(_) => vec!["heals all faults and restarts crashed nodes".to_owned()],

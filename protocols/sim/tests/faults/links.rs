@@ -3,7 +3,7 @@
 use super::{ms, puppets, puppets_with};
 use sim::command::parse_command;
 use sim::trace::timeline_data::MessageOutcome;
-use sim::{ActorId, Running};
+use sim::{ActorId, Simulation};
 
 #[test]
 fn a_partition_drops_messages_on_arrival() {
@@ -12,7 +12,7 @@ fn a_partition_drops_messages_on_arrival() {
         puppets(&["0s say n1 n2 a", "5ms cut n1 | n2", "12ms say n1 n2 b", "15ms mend", "30ms say n1 n2 c"]);
     assert_eq!(run.seen(2), ["22 n1 b", "40 n1 c"]);
     assert_eq!(run.ends(), ["blocked by a partition", "delivered", "delivered"]);
-    assert_eq!(run.trace.story.arrows.first().unwrap().ended, ms(10));
+    assert_eq!(run.trace.timeline.arrows.first().unwrap().ended, ms(10));
 }
 
 #[test]
@@ -104,7 +104,7 @@ fn the_next_messages_of_a_kind_are_dropped_and_no_more() {
     ]);
     assert_eq!((run.seen(2), run.seen(3).len()), (vec!["11 n1 b".to_owned(), "13 n1 d".to_owned()], 0));
     assert_eq!(
-        run.trace.story.arrows.iter().filter(|a| a.end == MessageOutcome::DroppedByCommand).count(),
+        run.trace.timeline.arrows.iter().filter(|a| a.end == MessageOutcome::DroppedByCommand).count(),
         2
     );
 }
@@ -188,7 +188,7 @@ fn a_byzantine_node_tampers_until_its_fault_ends() {
 fn a_byzantine_node_can_withhold_messages() {
     let run = puppets(&["0s lie n1 mute to n2", "0s say n1 n2 a", "0s cry n1 n2 b", "0s say n1 n3 c"]);
     assert_eq!((run.seen(2), run.seen(3)), (vec!["10 n1 b".to_owned()], vec!["10 n1 c".to_owned()]));
-    assert_eq!(run.trace.story.arrows.len(), 2, "what is kept back never left");
+    assert_eq!(run.trace.timeline.arrows.len(), 2, "what is kept back never left");
 }
 
 #[test]

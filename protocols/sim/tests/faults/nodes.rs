@@ -6,7 +6,7 @@ use crate::support::puppet::Puppets;
 use sim::trace::EventKind;
 use sim::trace::timeline_data::MessageOutcome;
 use sim::view::ActorStatus;
-use sim::{ActorId, Running};
+use sim::{ActorId, Simulation};
 
 #[test]
 fn a_crash_keeps_what_was_synced_and_a_prefix_of_the_rest() {
@@ -50,7 +50,7 @@ fn what_arrives_at_a_node_that_is_down_is_lost() {
         "25ms restart n2",
     ]);
     assert_eq!(run.seen(2), ["30 n1 b"]);
-    assert_eq!(run.trace.story.arrows.first().unwrap().end, MessageOutcome::ReceiverDown);
+    assert_eq!(run.trace.timeline.arrows.first().unwrap().end, MessageOutcome::ReceiverDown);
     assert_eq!(run.idle_commands(), ["restart n2"]);
 }
 
@@ -165,7 +165,7 @@ fn a_full_queue_loses_messages() {
         &["0s pause n2 for 100ms", "0s say n1 n2 a", "1ms say n1 n2 b", "2ms say n1 n2 c", "3ms say n3 n2 d"],
     );
     assert_eq!(run.seen(2), ["100 n1 a", "100 n1 b"]);
-    assert_eq!(run.trace.story.arrows.iter().filter(|a| a.end == MessageOutcome::QueueFull).count(), 2);
+    assert_eq!(run.trace.timeline.arrows.iter().filter(|a| a.end == MessageOutcome::QueueFull).count(), 2);
 }
 
 #[test]

@@ -8,7 +8,7 @@ use sim::command::chaos::ChaosLevel;
 use sim::command::{parse_command, validate_command};
 use sim::lab::StopReason;
 use sim::trace::EventKind;
-use sim::{ActorId, Parameters, Protocol, RunPosition, Running, Span, Time, TraceRecorder, World};
+use sim::{ActorId, Parameters, Protocol, RunPosition, Simulation, Span, Time, TraceRecorder, World};
 use std::collections::BTreeMap;
 
 #[test]
@@ -111,7 +111,7 @@ fn a_manual_command_runs_before_the_next_event() {
     let text = format!("{at} crash n1");
     run.world.set_commands(list(&[&text]));
     run.to(400);
-    assert_eq!(run.trace.story.marks.len(), 1);
+    assert_eq!(run.trace.timeline.marks.len(), 1);
     let mut again = chatter(5, ChaosLevel::None, &[&text]);
     again.to(400);
     assert_eq!(again.world.state_digest(), run.world.state_digest());
@@ -127,7 +127,7 @@ fn adding_commands_during_a_run_is_the_same_as_scripting_them() {
     run.to(600);
     run.world.set_commands(list(&all));
     run.to(800);
-    assert_eq!(run.trace.story.marks.len(), all.len());
+    assert_eq!(run.trace.timeline.marks.len(), all.len());
     assert_eq!(run.world.state_digest(), chatter(5, ChaosLevel::None, &all).after(800).world.state_digest());
 }
 

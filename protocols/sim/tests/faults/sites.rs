@@ -6,7 +6,7 @@ use crate::support::{Run, setup};
 use proptest::prelude::*;
 use sim::command::{parse_command, parse_timed_command, validate_command, validate_command_in_run};
 use sim::view::ActorStatus;
-use sim::{ActorId, Parameters, Protocol, Running, TimedCommand};
+use sim::{ActorId, Parameters, Protocol, Simulation, TimedCommand};
 
 use crate::support::puppet::Puppets;
 
@@ -102,7 +102,7 @@ fn commands_that_find_nothing_to_do_say_why() {
         ActorStatus::Down,
         "heal north is no heal of all"
     );
-    let marks = run.trace.story.marks.iter().filter(|mark| mark.nothing_to_do);
+    let marks = run.trace.timeline.marks.iter().filter(|mark| mark.nothing_to_do);
     let told: Vec<String> = marks.map(|mark| format!("{}: {}", mark.text, mark.why)).collect();
     assert_eq!(
         told,
@@ -168,7 +168,7 @@ fn fates(seed: u64, commands: &[String]) -> Vec<String> {
     let told = |arrow: sim::trace::timeline_data::MessageArrow| {
         format!("{} {}→{} {} {:?}", arrow.sent, arrow.from, arrow.to, arrow.ended, arrow.end)
     };
-    run.trace.story.arrows.iter().map(told).collect()
+    run.trace.timeline.arrows.iter().map(told).collect()
 }
 
 proptest! {

@@ -14,7 +14,7 @@ use sim::lab::FaultClass;
 use sim::protocol::ActorCounts;
 use sim::trace::timeline_data::{OperationOutcome, Value};
 use sim::view::ActorStatus;
-use sim::{Lab, Parameters, Protocol, Running, Span};
+use sim::{Lab, Parameters, Protocol, Simulation, Span};
 
 #[test]
 fn a_minimal_lab_describes_itself() {
@@ -22,7 +22,7 @@ fn a_minimal_lab_describes_itself() {
     assert_eq!((lab.about().id, lab.about().title, lab.about().model), ("backup", "backup", "register"));
     assert_eq!(lab.population(&parameters), ActorCounts { nodes: 2, spares: 0, clients: 1 });
     assert_eq!(lab.faults(&parameters), [FaultClass::Delay, FaultClass::Partition]);
-    let claims: Vec<_> = lab.claims(&parameters).into_iter().map(|it| (it.guarantee, it.stands)).collect();
+    let claims: Vec<_> = lab.claims(&parameters).into_iter().map(|it| (it.guarantee, it.tolerates)).collect();
     assert_eq!(claims, [("linearizable", lab.faults(&parameters))]);
     assert!(lab.parameters().is_empty() && lab.invariants().is_empty() && lab.measures().is_empty());
 }
@@ -31,7 +31,7 @@ fn a_minimal_lab_describes_itself() {
 fn a_minimal_lab_runs_and_its_reads_can_be_stale() {
     let first_read = |commands| {
         let run = Run::<Backup>::new(&[], commands).after(200);
-        let read = run.trace.story.operations.get(1).cloned().unwrap();
+        let read = run.trace.timeline.operations.get(1).cloned().unwrap();
         assert_eq!(read.outcome, OperationOutcome::Ok);
         read.output.to_vec()
     };

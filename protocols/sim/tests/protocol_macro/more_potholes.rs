@@ -3,14 +3,14 @@
 use super::extended::{Extended, LAB, Potholes};
 use crate::support::{Run, setup};
 use sim::trace::timeline_data::Value;
-use sim::{Lab, Parameters, Running};
+use sim::{Lab, Parameters, Simulation};
 
 /// The backup misses every write, so a read from it returns nil.
 const PARTITION: &str = "0s cut n1 | n2";
 
 /// The results of the reads at 200, 400 and 600 ms.
 fn reads(run: Run<Extended>) -> Vec<Value> {
-    run.after(650).trace.story.operations.iter().flat_map(|operation| operation.output.to_vec()).collect()
+    run.after(650).trace.timeline.operations.iter().flat_map(|operation| operation.output.to_vec()).collect()
 }
 
 #[test]

@@ -125,7 +125,7 @@ impl Protocol for Dynamo {
 
     fn handle(state: &mut State, event: Event<Self>, context: &mut Context<'_, Self>) {
         match event {
-            Event::Verb { verb, words } => ask(state, &verb, &words, context),
+            Event::LabCommand { verb, words } => ask(state, &verb, &words, context),
             Event::Message { from, message } => answer(state, from, message, context),
             _ => {}
         }
@@ -207,9 +207,9 @@ fn concurrent_writes_become_siblings_until_a_later_write_merges_them() {
     )
     .after(300);
     let outputs: Vec<usize> =
-        run.trace.story.operations.iter().map(|operation| operation.output.len()).collect();
+        run.trace.timeline.operations.iter().map(|operation| operation.output.len()).collect();
     assert_eq!(outputs, [0, 0, 2, 0, 1], "two siblings, then one");
-    assert!(run.trace.story.operations.iter().all(|operation| operation.outcome == OperationOutcome::Ok));
+    assert!(run.trace.timeline.operations.iter().all(|operation| operation.outcome == OperationOutcome::Ok));
 }
 
 #[test]
@@ -218,7 +218,7 @@ fn it_takes_writes_with_one_replica_down_but_not_with_two() {
         let commands = [crashes, &["1ms put c1 n1 milk"]].concat();
         let run = Run::<Dynamo>::new(&[], &commands).after(300);
         assert!(run.idle_commands().is_empty(), "nobody crashed: {:?}", run.idle_commands());
-        run.trace.story.operations[0].outcome
+        run.trace.timeline.operations[0].outcome
     };
     assert_eq!(open(&["0s crash n2"]), OperationOutcome::Ok);
     assert_eq!(open(&["0s crash n2", "0s crash n3"]), OperationOutcome::Pending);

@@ -102,11 +102,11 @@ impl Protocol for Echo {
 #[test]
 fn requests_keep_arriving_and_back_off_while_the_server_is_down() {
     let count = |run: &Run<Echo>, outcome| {
-        run.trace.story.operations.iter().filter(|it| it.outcome == outcome).count()
+        run.trace.timeline.operations.iter().filter(|it| it.outcome == outcome).count()
     };
     let (up, down) =
         (Run::<Echo>::new(&[], &[]).after(5_000), Run::<Echo>::new(&[], &["0s crash n1"]).after(5_000));
-    assert_eq!(up.trace.story.operations.len(), down.trace.story.operations.len());
+    assert_eq!(up.trace.timeline.operations.len(), down.trace.timeline.operations.len());
     assert!(count(&up, OperationOutcome::Ok) > 80 && count(&up, OperationOutcome::Unknown) == 0);
     // An abandoned request was sent after 0, 100, 300 and 700 ms.
     let (abandoned, open) =

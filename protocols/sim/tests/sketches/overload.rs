@@ -9,7 +9,7 @@ use sim::lab::{FaultClass, Invariant};
 use sim::protocol::ActorCounts;
 use sim::trace::timeline_data::{MessageOutcome, OperationOutcome};
 use sim::{
-    ActorId, Context, Event, Message, OperationId, Parameter, Parameters, Protocol, RecoveryInfo, Running,
+    ActorId, Context, Event, Message, OperationId, Parameter, Parameters, Protocol, RecoveryInfo, Simulation,
     Span,
 };
 use std::collections::BTreeMap;
@@ -169,7 +169,7 @@ fn goodput(set: &[&str], commands: &[&str]) -> (usize, Run<Service>) {
     let commands = [commands, &["1s slow n1 10x for 300ms"]].concat();
     let run: Run<Service> = Run::new(set, &commands).after(4_000);
     let late =
-        run.trace.story.operations.iter().filter(|o| (3_000..3_900).contains(&(o.invoked.0 / 1_000_000)));
+        run.trace.timeline.operations.iter().filter(|o| (3_000..3_900).contains(&(o.invoked.0 / 1_000_000)));
     let (ok, all) =
         late.fold((0, 0), |(ok, all), o| (ok + usize::from(o.outcome == OperationOutcome::Ok), all + 1));
     (ok * 100 / all, run)
@@ -180,7 +180,7 @@ fn without_retries_the_service_recovers_from_a_slowness() {
     let (percent, run) = goodput(&[], &[]);
     assert_eq!(percent, 100);
     assert!(
-        run.trace.story.operations.iter().any(|o| o.outcome == OperationOutcome::Unknown),
+        run.trace.timeline.operations.iter().any(|o| o.outcome == OperationOutcome::Unknown),
         "some were given up meanwhile"
     );
 }
@@ -191,7 +191,7 @@ fn with_retries_it_stays_down_though_the_cause_is_gone() {
     assert!(percent < 40, "{percent} % still answered in time");
     assert!(run.world.view().actors[0].queue >= 40, "the queue stays full");
     assert!(
-        run.trace.story.arrows.iter().any(|arrow| arrow.end == MessageOutcome::QueueFull),
+        run.trace.timeline.arrows.iter().any(|arrow| arrow.end == MessageOutcome::QueueFull),
         "and is bounded"
     );
     let (mended, _) = goodput(&["retries=5"], &["2s set retries=0"]);

@@ -9,8 +9,8 @@ use sim::lab::{CommandSpec, FaultClass, Invariant, InvariantMode};
 use sim::protocol::{ActorCounts, MonitorEvent, MonitorReport};
 use sim::trace::timeline_data::Value;
 use sim::{
-    ActorId, Context, Event, Fact, Message, Monitor, Parameter, Parameters, Protocol, RecoveryInfo, Running,
-    Span, Time,
+    ActorId, Context, Event, Fact, Message, Monitor, Parameter, Parameters, Protocol, RecoveryInfo,
+    Simulation, Span, Time,
 };
 use smallvec::{SmallVec, smallvec};
 use std::collections::{BTreeMap, BTreeSet};
@@ -155,7 +155,7 @@ impl Protocol for Pbft {
 
     fn handle(state: &mut State, event: Event<Self>, context: &mut Context<'_, Self>) {
         match event {
-            Event::Verb { .. } => {
+            Event::LabCommand { .. } => {
                 state.next += 1;
                 let vote = Vote::PrePrepare(state.next, state.next);
                 tell_all(vote, context);

@@ -103,7 +103,7 @@ impl Protocol for Commit {
 
     fn handle(state: &mut State, event: Event<Self>, context: &mut Context<'_, Self>) {
         match event {
-            Event::Verb { .. } => PARTICIPANTS.iter().for_each(|to| context.send(*to, Step::Prepare)),
+            Event::LabCommand { .. } => PARTICIPANTS.iter().for_each(|to| context.send(*to, Step::Prepare)),
             Event::Timer(Timer::Ask) if state.phase == Phase::Prepared => {
                 context.send(COORDINATOR, Step::Which);
                 context.set_timer(Timer::Ask, Span::millis(20));

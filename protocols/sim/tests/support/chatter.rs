@@ -120,7 +120,7 @@ impl Protocol for Chatter {
             Event::DiskFailed { .. } => {
                 context.assert_or_abort(false, || "no disk".to_owned());
             }
-            Event::Synced(_) | Event::Verb { .. } => {}
+            Event::Synced(_) | Event::LabCommand { .. } => {}
         }
     }
 }

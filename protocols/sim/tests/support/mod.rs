@@ -13,7 +13,7 @@ use sim::lab::{RunSetup, StopReason};
 use sim::protocol::{MonitorEvent, MonitorReport};
 use sim::trace::EventKind;
 use sim::{
-    ActorId, Event, Fact, Monitor, Parameters, Protocol, RunPosition, Running, Time, TimedCommand, Trace,
+    ActorId, Event, Fact, Monitor, Parameters, Protocol, RunPosition, Simulation, Time, TimedCommand, Trace,
     TraceRecorder, World,
 };
 use std::sync::Arc;
@@ -193,12 +193,12 @@ impl<P: Protocol> Run<P> {
 
     /// Describes the outcome of each message, in the order sent.
     pub fn ends(&self) -> Vec<&'static str> {
-        self.trace.story.arrows.iter().map(|arrow| arrow.end.description()).collect()
+        self.trace.timeline.arrows.iter().map(|arrow| arrow.end.description()).collect()
     }
 
     /// The commands that had no effect.
     pub fn idle_commands(&self) -> Vec<String> {
-        self.trace.story.marks.iter().filter(|m| m.nothing_to_do).map(|m| m.text.to_string()).collect()
+        self.trace.timeline.marks.iter().filter(|m| m.nothing_to_do).map(|m| m.text.to_string()).collect()
     }
 
     /// When messages were handled, in milliseconds.

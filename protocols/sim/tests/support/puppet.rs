@@ -200,7 +200,7 @@ impl Protocol for Puppets {
             Event::DiskFailed { full } => {
                 puppet.note(context, format!("disk failed{}", if full { ", full" } else { "" }))
             }
-            Event::Verb { verb, words } => obey(puppet, &verb, &words, context),
+            Event::LabCommand { verb, words } => obey(puppet, &verb, &words, context),
         }
     }
 }

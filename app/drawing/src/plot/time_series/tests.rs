@@ -66,7 +66,7 @@ struct Window {
     time: Timeline,
     playback: Playback,
     chosen: Vec<String>,
-    actions: Vec<UiAction>,
+    actions: Vec<Action>,
     theme_applied: bool,
 }
 
@@ -134,15 +134,13 @@ fn clicks_and_arrow_keys_seek() {
     h.drag_at(at);
     h.drop_at(at);
     h.run();
-    let Some(UiAction::Seek(to)) = h.state().actions.last().cloned() else {
-        panic!("{:?}", h.state().actions)
-    };
+    let Some(Action::Seek(to)) = h.state().actions.last().cloned() else { panic!("{:?}", h.state().actions) };
     assert!((2.0..5.0).contains(&to.at.seconds()), "{to}");
     h.get_by_role_and_label(accesskit::Role::Slider, "Charts, current time").focus();
     h.run();
     h.key_press(Key::ArrowLeft);
     h.run();
-    let Some(UiAction::Seek(to)) = h.state().actions.last().cloned() else { panic!("a seek") };
+    let Some(Action::Seek(to)) = h.state().actions.last().cloned() else { panic!("a seek") };
     assert!((4.8..5.0).contains(&to.at.seconds()), "{to}");
 }
 
@@ -161,12 +159,12 @@ fn plots_are_described_chosen_and_scrolled() {
     h.run();
     h.get_by_role_and_label(accesskit::Role::CheckBox, "Latency").click();
     h.run();
-    assert_eq!(h.state().actions.last(), Some(&UiAction::TogglePlot("latency".to_owned())));
+    assert_eq!(h.state().actions.last(), Some(&Action::TogglePlot("latency".to_owned())));
     h.key_press(Key::Escape);
     h.run();
     h.get_by_role_and_label(accesskit::Role::Link, "Sweep …").click();
     h.run();
-    assert_eq!(h.state().actions.last(), Some(&UiAction::Open(Some(AppPage::Figures))));
+    assert_eq!(h.state().actions.last(), Some(&Action::Open(Some(AppPage::Figures))));
 }
 
 #[test]
@@ -194,7 +192,7 @@ fn pictures() {
             theme::canvas_background_frame(ui).show(ui, |ui| state.ui(ui));
         });
         let palette = Palette::for_theme(theme == Theme::Dark);
-        assert!(painted.pixels.contains(&palette.act) && painted.pixels.contains(&palette.text), "{name}");
+        assert!(painted.pixels.contains(&palette.accent) && painted.pixels.contains(&palette.text), "{name}");
         assert_matches_snapshot(name, &painted);
     }
 }

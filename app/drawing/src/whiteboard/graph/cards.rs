@@ -95,7 +95,7 @@ fn draw_line<'a>(pen: &mut DiagramPainter<'_, 'a>, place: Rect, line: &'a Diagra
 
     let is_button = line.style == ItemStyle::Plain
         && matches!(line.click_action, ClickAction::RunCommand(_) | ClickAction::PromptForCommand(_));
-    let colour = if is_button { pen.painter.palette.act } else { pen.text_colour_in_box(line.style) };
+    let colour = if is_button { pen.painter.palette.accent } else { pen.text_colour_in_box(line.style) };
     let indent = SIDE_PADDING - LINE_INSET;
     pen.draw_first_line(
         (place.left_center() + vec2(indent + 1.0, 0.0), Align2::LEFT_CENTER),

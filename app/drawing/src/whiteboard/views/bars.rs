@@ -262,7 +262,7 @@ fn paint_bar(
             Stroke::new(2.0, palette.text),
         ));
     }
-    let colour = if is_selected { palette.act } else { palette.soft };
+    let colour = if is_selected { palette.accent } else { palette.soft };
     let name = LabelStyle::proportional(TextSize::Label, FontWeight::Semibold);
     let at = pos2(middle, baseline_y + BAR_NAME_LABEL_HEIGHT / 2.0 + 1.0);
     paint.draw_truncated_text(
@@ -279,7 +279,7 @@ fn paint_bar(
         paint.shapes.push(Shape::hline(
             under.x - half..=under.x + half,
             under.y,
-            Stroke::new(2.0, palette.act),
+            Stroke::new(2.0, palette.accent),
         ));
     }
 }

@@ -9,7 +9,7 @@ use std::ops::RangeInclusive;
 
 use actions::text_format::truncate_with_ellipsis;
 use actions::within::Within;
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{
     Align2, CornerRadius, EventFilter, Key, Pos2, Rect, Response, Role, Sense, Shape, Stroke, StrokeKind, Ui,
     WidgetInfo, epaint::RectShape, pos2, vec2,
@@ -171,7 +171,7 @@ impl LogGridView {
         response: &Response,
         rows: &[LogRow],
         inputs: &LabViewPanelInputs<'_>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         self.handle_scroll(ui, rows, rect, response);
         let grid = CellGridLayout::new(rect, rows, self.columns_scrolled_from_newest, self.vertical_scroll);
@@ -190,7 +190,7 @@ impl LogGridView {
         if let Some((index, _)) = at.filter(|_| response.clicked()).and_then(|at| grid.row_and_column_at(at))
             && let Some(row) = rows.get(index)
         {
-            actions.push(UiAction::Select(Selection::Actor(row.actor)));
+            actions.push(Action::Select(Selection::Actor(row.actor)));
         }
         let pointed = ui.input(|input| input.pointer.hover_pos()).and_then(|at| grid.row_and_column_at(at));
         if let Some((row, column)) = pointed.and_then(|(row, column)| Some((rows.get(row)?, column))) {
@@ -369,7 +369,7 @@ fn add_row_name_button(
     row: &LogRow,
     title: &str,
     inputs: &LabViewPanelInputs<'_>,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let line = grid.cell_rect(index, *grid.visible_columns.start());
     let rect = Rect::from_min_max(
@@ -399,7 +399,7 @@ fn add_row_name_button(
         );
     }
     if response.clicked() {
-        actions.push(UiAction::Select(Selection::Actor(row.actor)));
+        actions.push(Action::Select(Selection::Actor(row.actor)));
     }
 }
 
@@ -412,7 +412,7 @@ mod tests {
     const RECT: Rect = Rect { min: pos2(0.0, 30.0), max: pos2(703.0, 140.0) };
 
     fn desk() -> StatePanel {
-        sample::desk().0.strips.remove(0)
+        sample::desk().0.state_panels.remove(0)
     }
 
     #[test]

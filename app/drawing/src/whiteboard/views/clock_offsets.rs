@@ -125,7 +125,7 @@ impl<'a> ClockOffsetChartLayout<'a> {
 /// The axis range in nanoseconds. It covers all readings, uncertainty intervals and true time, with a margin.
 fn axis_range_nanos(chart: &ClockOffsetChart) -> (f64, f64) {
     let marks = chart.rows.iter().flat_map(|row| row.marks.iter().map(|mark| mark.at));
-    let interval_ends = chart.rows.iter().filter_map(|row| row.doubt).flat_map(|(from, to)| [from, to]);
+    let interval_ends = chart.rows.iter().filter_map(|row| row.uncertainty).flat_map(|(from, to)| [from, to]);
     let (low, high) = marks
         .chain(interval_ends)
         .fold((0.0f64, 0.0f64), |(low, high), at| (low.min(at as f64), high.max(at as f64)));
@@ -240,7 +240,7 @@ impl ClockOffsetChartLayout<'_> {
 
     fn paint_clock_row(&self, paint: &mut ChartPainter<'_>, row: &ClockOffsetRow, centre_y: f32) {
         let palette = paint.palette;
-        if let Some((from, to)) = row.doubt {
+        if let Some((from, to)) = row.uncertainty {
             let (from_x, to_x) = (self.offset_to_x(from as f64), self.offset_to_x(to as f64));
             let bar = Rect::from_min_max(
                 pos2(from_x, centre_y - 4.5),
@@ -284,7 +284,7 @@ impl fmt::Display for ClockOffsetChartLayout<'_> {
             for mark in &row.marks {
                 write!(f, " {} {:.0}", mark.name, self.offset_to_x(mark.at as f64))?;
             }
-            match row.doubt {
+            match row.uncertainty {
                 Some((from, to)) => writeln!(
                     f,
                     " uncertainty from {:.0} to {:.0}",
@@ -323,7 +323,7 @@ mod tests {
             let row = ClockOffsetRow {
                 actor: sim::ActorId::node(1),
                 marks: smallvec![ClockReading { at, name: "wall".into(), tone: Emphasis::Plain }],
-                doubt: None,
+                uncertainty: None,
             };
             let scale = ClockOffsetChart { rows: vec![row] };
             assert_eq!(ClockOffsetChartLayout::new(RECT, &scale, Vec2::ZERO).unit.0, unit, "{at}");
@@ -339,7 +339,8 @@ mod tests {
     #[test]
     fn true_time_is_visible_even_with_extreme_intervals() {
         for doubt in [(5_000, 9_000), (-9_000, -5_000), (i64::MIN, i64::MAX), (0, 0)] {
-            let row = ClockOffsetRow { actor: sim::ActorId::node(1), marks: smallvec![], doubt: Some(doubt) };
+            let row =
+                ClockOffsetRow { actor: sim::ActorId::node(1), marks: smallvec![], uncertainty: Some(doubt) };
             let scale = ClockOffsetChart { rows: vec![row] };
             let ruler = ClockOffsetChartLayout::new(RECT, &scale, Vec2::ZERO);
             assert!(ruler.rows_area.x_range().contains(ruler.offset_to_x(0.0)), "{doubt:?}");

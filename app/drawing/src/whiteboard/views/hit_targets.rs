@@ -2,7 +2,7 @@
 
 use actions::number_format::{format_number, format_with_unit};
 use actions::text_format::format_count_with_noun;
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{
     CornerRadius, CursorIcon, Id, Rect, Response, Role, Sense, StrokeKind, Tooltip, Ui, WidgetInfo,
 };
@@ -155,7 +155,7 @@ fn describe_clock(row: &ClockOffsetRow) -> String {
         .iter()
         .map(|mark| format!("{} {}", mark.name, formatting::describe_clock_offset(mark.at)))
         .collect();
-    if let Some((from, to)) = row.doubt {
+    if let Some((from, to)) = row.uncertainty {
         let inside =
             if from > 0 || to < 0 { "which does not contain true time" } else { "which contains true time" };
         let (from, to) = (formatting::describe_clock_offset(from), formatting::describe_clock_offset(to));
@@ -185,7 +185,7 @@ impl ElementInteractionState {
         clip_area: Rect,
         hits: &[HoverableElement<'_>],
         inputs: &LabViewPanelInputs<'_>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let mut tapped = None;
         for (index, hit) in hits.iter().enumerate() {
@@ -218,7 +218,7 @@ impl ElementInteractionState {
         rect: Rect,
         hit: &HoverableElement<'_>,
         inputs: &LabViewPanelInputs<'_>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) -> Response {
         let id: Id = ui.scope_id().with(("hit", index));
         let sense = if hit.element.is_focusable() { Sense::click() } else { Sense::CLICK };
@@ -248,7 +248,7 @@ impl ElementInteractionState {
         if response.clicked()
             && let Some(actor) = hit.actor
         {
-            actions.push(UiAction::Select(Selection::Actor(actor)));
+            actions.push(Action::Select(Selection::Actor(actor)));
         }
         if self.pinned_tooltip_element_index == Some(index) {
             let layer = ui.layer_id();

@@ -28,7 +28,7 @@ pub mod table;
 #[cfg(test)]
 mod tests;
 
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{
     CornerRadius, EventFilter, Key, Pos2, Rect, Response, Role, Sense, Shape, Stroke, StrokeKind, Ui, Vec2,
     WidgetInfo, pos2, vec2,
@@ -121,14 +121,14 @@ fn paint_scroll_hint(paint: &mut ChartPainter<'_>, tip: Pos2, direction: Vec2) {
 
 impl LabViewPanel {
     /// Sets the table that maps the lab's view IDs to the titles shown on the tabs. [`LabViewPanelInputs`] and
-    /// [`UiAction::ShowStrip`] refer to views by ID, not by title.
+    /// [`Action::ShowStrip`] refer to views by ID, not by title.
     pub fn set_display_names(&mut self, names: DisplayNames) {
         self.lab_display_names = names;
     }
 
     /// Paints the view in `inputs` and returns the actions that the user requested. Clicking a row selects its node, and clicking
     /// a tab switches to that view.
-    pub fn show(&mut self, ui: &mut Ui, inputs: LabViewPanelInputs<'_>) -> Vec<UiAction> {
+    pub fn show(&mut self, ui: &mut Ui, inputs: LabViewPanelInputs<'_>) -> Vec<Action> {
         self.show_listing_pictures(ui, inputs, None)
     }
 
@@ -138,7 +138,7 @@ impl LabViewPanel {
         ui: &mut Ui,
         inputs: LabViewPanelInputs<'_>,
         pictures_of: Option<&run::Playback>,
-    ) -> Vec<UiAction> {
+    ) -> Vec<Action> {
         let (rect, response) = ui.allocate_exact_size(ui.available_size(), Sense::click_and_drag());
         let mut actions = Vec::new();
         if !ui.is_rect_visible(rect) {
@@ -188,7 +188,7 @@ impl LabViewPanel {
         rect: Rect,
         response: &Response,
         inputs: &LabViewPanelInputs<'_>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let is_touch = theme::is_touch_mode(ui);
         let layout: Box<dyn LabViewLayout + '_> = match &inputs.strip.body {

@@ -365,7 +365,7 @@ impl HashRingLayout<'_> {
             paint.shapes.push(Shape::circle_filled(at, half, tint));
             paint.shapes.push(Shape::circle_filled(at, half - 1.5, inside));
             if chosen {
-                let ring = Stroke::new(spacing::LINE_WIDTH + 0.3, palette.act);
+                let ring = Stroke::new(spacing::LINE_WIDTH + 0.3, palette.accent);
                 paint.shapes.push(Shape::circle_stroke(at, half + 3.0, ring));
             }
         }
@@ -399,7 +399,7 @@ impl HashRingLayout<'_> {
                 }
                 taken.push(rect);
                 let tint = match (selection.contains_actor(point.actor), point.up) {
-                    (true, _) => palette.act,
+                    (true, _) => palette.accent,
                     (false, true) => palette.text,
                     (false, false) => palette.faint,
                 };
@@ -439,7 +439,7 @@ fn paint_owner_legend_line(paint: &mut ChartPainter<'_>, line: Rect, owner: &Nod
     let palette = paint.palette;
     let middle = line.center().y;
     paint_colour_swatch(paint, pos2(line.left() + 6.0, middle), owner.actor, owner.is_up);
-    let name = if selected { palette.act } else { palette.text };
+    let name = if selected { palette.accent } else { palette.text };
     let style = LabelStyle::proportional(TextSize::Label, FontWeight::Semibold);
     paint.draw_text(
         pos2(line.left() + 18.0, middle),

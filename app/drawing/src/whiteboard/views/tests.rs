@@ -1,6 +1,6 @@
 //! Tests of the strips: interaction, screen reader output and image snapshots.
 
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use eframe::egui::{Color32, ColorImage, Key, Theme, accesskit, vec2};
 use egui_kittest::{Harness, kittest::NodeT, kittest::Queryable};
 use sim::view::{LogCellState, StatePanel, StatePanelBody};
@@ -14,7 +14,7 @@ struct Window {
     panel: LabViewPanel,
     strip: StatePanel,
     tabs: Vec<&'static str>,
-    actions: Vec<UiAction>,
+    actions: Vec<Action>,
     theme_applied: bool,
 }
 
@@ -49,7 +49,7 @@ fn window(strip: StatePanel, tabs: &[&'static str], size: [f32; 2]) -> Harness<'
 
 #[test]
 fn a_row_selects_its_node() {
-    let logs = || sample::desk().0.strips.remove(0);
+    let logs = || sample::desk().0.state_panels.remove(0);
     for (strip, row) in [
         (logs(), "Logs, row n3"),
         (strips::keys(), "Keys, row n3"),
@@ -60,7 +60,7 @@ fn a_row_selects_its_node() {
         let mut h = window(strip, &[], [703.0, 220.0]);
         h.get_by_role_and_label(accesskit::Role::Button, row).click();
         h.run();
-        assert_eq!(h.state().actions, [UiAction::Select(Selection::Actor(n(3)))], "{row}");
+        assert_eq!(h.state().actions, [Action::Select(Selection::Actor(n(3)))], "{row}");
     }
 }
 
@@ -132,7 +132,7 @@ fn the_menu_opens_by_key_and_shows_titles_but_reports_ids() {
     h.run();
     h.get_by_label("Hash ring").click();
     h.run();
-    assert_eq!(h.state().actions, [UiAction::ShowStrip("Ring".to_owned())]);
+    assert_eq!(h.state().actions, [Action::ShowView("Ring".to_owned())]);
 }
 
 #[test]
@@ -176,7 +176,7 @@ fn painted(size: [f32; 2], theme: Theme, strip: &StatePanel, tabs: &[&str]) -> C
 #[test]
 fn pictures() {
     let palette = Palette::for_theme(true);
-    let desk = painted([703.0, 140.0], Theme::Dark, &sample::desk().0.strips.remove(0), &[]);
+    let desk = painted([703.0, 140.0], Theme::Dark, &sample::desk().0.state_panels.remove(0), &[]);
     for colour in [palette.term_fill_colour(1), palette.term_fill_colour(2), palette.term_ink] {
         assert!(desk.pixels.contains(&colour));
     }

@@ -80,7 +80,7 @@ impl Annotation {
             return false;
         }
         let palette = theme::palette(ui);
-        let colour = if is_current || is_chip { palette.act } else { palette.soft };
+        let colour = if is_current || is_chip { palette.accent } else { palette.soft };
         let text = self.values.join(", ");
         let width = if is_chip { CHIP_WIDTH } else { room.width() - 2.0 * spacing::TIGHT_GAP };
         let lay_out =

@@ -66,7 +66,7 @@ impl Painting<'_> {
             let response = self.ui.interact(button, self.id.with((self.row_index, word)), Sense::CLICK);
             let name = format!("{word} entries of {}", text::path_name(&row.path));
             set_accessible_name(self.ui, &response, Role::Button, &name);
-            icons::paint_icon(self.ui.painter(), icon, button.center(), spacing::ICON_SIZE, palette.act);
+            icons::paint_icon(self.ui.painter(), icon, button.center(), spacing::ICON_SIZE, palette.accent);
             if response.on_hover_text(name).clicked() {
                 self.view.fold(&row.path).first_cell = Some(first);
             }

@@ -187,9 +187,9 @@ impl Painting<'_> {
             let name = this.value_name(column, &path, &summary(80), marks);
             let response = this.interact(cell, Target::Column(column), &name);
             let has_links = this.table.has_links;
-            let text = this.paint_text(cell, &shown, if has_links { palette.act } else { palette.text });
+            let text = this.paint_text(cell, &shown, if has_links { palette.accent } else { palette.text });
             if has_links && response.hovered() {
-                let stroke = Stroke::new(spacing::HAIRLINE_WIDTH, palette.act);
+                let stroke = Stroke::new(spacing::HAIRLINE_WIDTH, palette.accent);
                 this.ui.painter().hline(text.x_range(), text.bottom(), stroke);
             }
             this.offer_value(&response, column, &path, original);
@@ -226,7 +226,7 @@ impl Painting<'_> {
     /// Lets the user copy a value or ask about it. Returns whether they asked.
     pub fn offer_value(&mut self, response: &Response, column: usize, path: &[Key], value: &Tree) -> bool {
         if self.is_selected(column, path) {
-            let stroke = Stroke::new(spacing::LINE_WIDTH, theme::palette(self.ui).act);
+            let stroke = Stroke::new(spacing::LINE_WIDTH, theme::palette(self.ui).accent);
             self.ui.painter().rect_stroke(response.rect, 3, stroke, StrokeKind::Inside);
         }
         let mut is_copied =

@@ -86,7 +86,7 @@ fn simulate(test: &mut Test, out: &mut Console<'_>) -> RunExecution {
                 test.run.end = execution.set_end(Time::ZERO);
             }
         }
-        let operations = &execution.trace().story.operations;
+        let operations = &execution.trace().timeline.operations;
         let is_busy = operations.iter().any(|it| it.completed.is_none_or(|at| at > idle_since));
         if !is_busy
             || test.run.end == latest_end

@@ -159,8 +159,8 @@ fn planted_bugs_table(lab: &dyn Lab) -> Table {
 /// Each guarantee lists the faults that it tolerates. Returns the list that occurs most often among `claims`.
 fn most_common_tolerated_faults(claims: &[GuaranteeClaim]) -> &[FaultClass] {
     let sharing =
-        |claim: &&GuaranteeClaim| claims.iter().filter(|other| other.stands == claim.stands).count();
-    claims.iter().rev().max_by_key(sharing).map_or(&[], |claim| &claim.stands)
+        |claim: &&GuaranteeClaim| claims.iter().filter(|other| other.tolerates == claim.tolerates).count();
+    claims.iter().rev().max_by_key(sharing).map_or(&[], |claim| &claim.tolerates)
 }
 
 /// Builds a table of the lab's guarantees: those in `claims`, then any other invariants that must always hold. A row mentions the
@@ -172,7 +172,7 @@ fn guarantee_table(lab: &dyn Lab, claims: &[GuaranteeClaim], common_faults: &[Fa
         .filter(|id| claims.iter().all(|claim| claim.guarantee != *id));
     let all = claims
         .iter()
-        .map(|claim| (claim.guarantee, &claim.stands[..]))
+        .map(|claim| (claim.guarantee, &claim.tolerates[..]))
         .chain(unclaimed.map(|id| (id, common_faults)));
     let mut table = Table::new();
     for (id, tolerated) in all {

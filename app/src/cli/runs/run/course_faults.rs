@@ -22,7 +22,7 @@ pub(crate) fn note_if_beyond_maelstrom(run: &Run, out: &mut Console<'_>) {
     milder.sort_commands();
     let all_commands = milder.commands.clone();
     milder.commands.retain_mut(|timed| match &mut timed.command {
-        Command::Cut { groups, .. } => {
+        Command::Partition { groups, .. } => {
             // Services have client IDs too.
             let is_client =
                 |who: &ActorSelector| matches!(who, ActorSelector::Actor(actor) if actor.is_client());
@@ -33,12 +33,12 @@ pub(crate) fn note_if_beyond_maelstrom(run: &Run, out: &mut Console<'_>) {
         }
         command => matches!(
             command,
-            Command::Mend(_)
+            Command::Reconnect(_)
                 | Command::Heal(_)
-                | Command::Verb { .. }
+                | Command::LabCommand { .. }
                 | Command::Set { .. }
                 | Command::Site { .. }
-                | Command::Redraw(_)
+                | Command::Reseed(_)
         ),
     });
     if milder.commands != all_commands && execute_run(&milder).exit_code() == 0 {

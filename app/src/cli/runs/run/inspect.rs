@@ -94,7 +94,7 @@ fn parse_moment(text: &str, end: Time) -> Result<RunPosition, CliError> {
 }
 
 fn find_actor(name: &str, playback: &Playback) -> Result<ActorId, CliError> {
-    name.parse().ok().filter(|actor| playback.trace().story.lane(*actor).is_some()).ok_or_else(|| {
+    name.parse().ok().filter(|actor| playback.trace().timeline.lane(*actor).is_some()).ok_or_else(|| {
         let name = truncate_for_error_message(name);
         CliError::Other(format!("--node: this run has no node or client “{name}”. Use an ID such as n1"))
     })

@@ -43,7 +43,8 @@ impl Progress {
         if self.is_external && self.started_at.elapsed() >= self.next_notice_after {
             self.next_notice_after = self.started_at.elapsed() * 2;
             let trace = execution.trace();
-            let (messages, requests) = (trace.story.arrows.len() as u64, trace.story.operations.len() as u64);
+            let (messages, requests) =
+                (trace.timeline.arrows.len() as u64, trace.timeline.operations.len() as u64);
             out.print_error(&format!(
                 "potholes: still running, at {} of virtual time ({percent:.0} %), after {requests} requests and {messages} \
                  messages.{}",

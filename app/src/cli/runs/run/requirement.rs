@@ -145,7 +145,7 @@ fn append_faults(run: &Run, execution: &RunExecution, unmet: &Unmet, lines: &mut
         .first()
         .and_then(|request| ::run::format::history::find_operation(trace, request.operation));
     let until = first.map_or(unmet.moment.at, |request| request.completed.unwrap_or(Time::MAX));
-    let marks = trace.story.marks.iter();
+    let marks = trace.timeline.marks.iter();
     let faults = Vec::from_iter(
         marks.filter(|mark| mark.at <= until && !mark.nothing_to_do && !mark.is_client_request()),
     );

@@ -358,7 +358,7 @@ fn describe_role_holders(role: &str, current: &[&str], stale: &[&str]) -> String
 
 fn append_last_response_per_client(end: &FinalClusterState, lines: &mut Vec<String>) {
     let mut table = Table::new().with_right_aligned_columns(1..2);
-    for told in end.told.iter().take(MAX_LISTED_CLIENTS) {
+    for told in end.last_responses.iter().take(MAX_LISTED_CLIENTS) {
         table.add_row([
             &told.client,
             &Time(told.at_ns).to_string(),
@@ -366,10 +366,10 @@ fn append_last_response_per_client(end: &FinalClusterState, lines: &mut Vec<Stri
         ]);
     }
     table.append_to(lines, "Last response to each client");
-    if end.told.len() > MAX_LISTED_CLIENTS {
+    if end.last_responses.len() > MAX_LISTED_CLIENTS {
         lines.push(format!(
             "  … and {}",
-            pluralize((end.told.len() - MAX_LISTED_CLIENTS) as u64, "more client")
+            pluralize((end.last_responses.len() - MAX_LISTED_CLIENTS) as u64, "more client")
         ));
     }
 }

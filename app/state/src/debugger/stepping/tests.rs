@@ -1,8 +1,8 @@
 //! Tests that stepping moves through a handler, and stays on its node.
 
 use actions::LineMotion::{self, Back, BackInto, BackOut, Into, Out, Over};
-use actions::command::Command;
-use actions::{Answer, CodeAction, DebugAction, RunEdit, UiAction};
+use actions::command::MenuCommand;
+use actions::{Action, Answer, CodeAction, DebugAction, RunEdit};
 use run::debug::{SkipReason, SourceLine, Subject};
 use run::{Playback, Run};
 use sim::lab::code::ProgramSource;
@@ -167,7 +167,7 @@ fn a_trail_moves_the_debugger_and_is_dropped_with_its_program() {
     act(&mut state, CodeAction::ReturnTo(0));
     assert_eq!((stop(&state), state.debugger.questions.trail.stops().len()), ((1, 10), 1));
 
-    state.apply_action(UiAction::Edit(RunEdit::Code(format!("# A new line\n{COUNTER}"))));
+    state.apply_action(Action::Edit(RunEdit::Code(format!("# A new line\n{COUNTER}"))));
     state.pause_playback();
     state.run_frames_until_idle();
     assert!(!state.debugger.questions.has_origin() && !state.debugger.questions.has_line_runs());
@@ -177,7 +177,7 @@ fn a_trail_moves_the_debugger_and_is_dropped_with_its_program() {
 fn answers_about_the_old_program_are_gone_while_the_new_one_is_searched_for_a_failure() {
     let mut state = simulated(COUNTER, 150);
     go_to_first_run(&mut state, 13);
-    state.apply_action(UiAction::Edit(RunEdit::Code(format!("# A new line\n{COUNTER}"))));
+    state.apply_action(Action::Edit(RunEdit::Code(format!("# A new line\n{COUNTER}"))));
     state.look_for_failure(Time::millis(450));
     state.poll_debugger();
     assert!(state.is_looking_for_failure() && state.stepped_handler().is_none());
@@ -197,7 +197,7 @@ fn a_search_for_a_failure_returns_to_the_step_even_if_it_is_started_again() {
     assert_eq!((state.playback.shown_moment(), stop(&state)), (moment, (1, 11)));
 
     state.look_for_failure(Time::millis(450));
-    state.apply_action(UiAction::Edit(RunEdit::Code(format!("{COUNTER}# The end\n"))));
+    state.apply_action(Action::Edit(RunEdit::Code(format!("{COUNTER}# The end\n"))));
     state.run_frames_until_idle();
     assert_eq!(state.playback.shown_moment(), moment);
     assert_eq!(state.searched_for_failure_until(), Some(Time::millis(450)));
@@ -228,7 +228,7 @@ class Node:
 fn a_step_to_a_distant_event_takes_several_frames() {
     let mut state = before_long_wait(400);
     let before = state.playback.trace().events.len();
-    state.apply_action(UiAction::Window(Command::StepForward));
+    state.apply_action(Action::Menu(MenuCommand::StepForward));
     assert_eq!(state.playback.trace().events.len() - before, super::EVENTS_PER_FRAME as usize);
 
     state.run_frames_until_idle();
@@ -240,12 +240,12 @@ fn a_step_that_finds_no_event_returns_and_a_seek_cancels_it() {
     let mut state = before_long_wait(900);
     let origin = state.playback.shown_moment();
     let elsewhere = RunPosition::end_of(Time::millis(20));
-    state.apply_action(UiAction::Window(Command::StepForward));
-    state.apply_action(UiAction::Seek(elsewhere));
+    state.apply_action(Action::Menu(MenuCommand::StepForward));
+    state.apply_action(Action::Seek(elsewhere));
     state.run_frames_until_idle();
     assert_eq!(state.playback.shown_moment(), elsewhere);
 
-    for action in [UiAction::Seek(origin), UiAction::Window(Command::StepForward)] {
+    for action in [Action::Seek(origin), Action::Menu(MenuCommand::StepForward)] {
         state.apply_action(action);
         state.run_frames_until_idle();
     }

@@ -1,6 +1,6 @@
 //! Tests the state behind the values pane: snapshots, histories and watches.
 
-use actions::{DebugAction, RunEdit, UiAction};
+use actions::{Action, DebugAction, RunEdit};
 use run::Run;
 use run::debug::{Key, Location, Tree, WatchError};
 use sim::{ActorId, RunPosition, Time};
@@ -25,7 +25,7 @@ class Node:
 ";
 
 fn seek(state: &mut State, millis: u64) {
-    state.apply_action(UiAction::Seek(RunPosition::end_of(Time::millis(millis))));
+    state.apply_action(Action::Seek(RunPosition::end_of(Time::millis(millis))));
     state.run_frames_until_idle();
 }
 
@@ -41,7 +41,7 @@ fn counter() -> State {
     let mut saved = SavedState::default();
     saved.layout.reveal_all_panels();
     let mut state = State::new(Playback::new(run), saved);
-    state.apply_action(UiAction::Edit(RunEdit::Code(COUNTER.to_owned())));
+    state.apply_action(Action::Edit(RunEdit::Code(COUNTER.to_owned())));
     state.open_debugger();
     seek(&mut state, 350);
     state
@@ -63,7 +63,7 @@ fn a_history_grows_with_the_run_and_is_asked_again_after_an_edit() {
     assert_eq!(listed_values(&state), ["0", "1", "2", "3"]);
     seek(&mut state, 450);
     assert_eq!(listed_values(&state).len(), 5);
-    state.apply_action(UiAction::Edit(RunEdit::Code(COUNTER.replace("+= 1", "+= 2"))));
+    state.apply_action(Action::Edit(RunEdit::Code(COUNTER.replace("+= 1", "+= 2"))));
     seek(&mut state, 250);
     assert_eq!(listed_values(&state)[..3], ["0", "2", "4"]);
     apply(&mut state, ValuesAction::CopyValue);
@@ -87,7 +87,7 @@ fn a_watch_follows_the_playhead_and_a_bad_one_has_an_error() {
     assert_eq!(listed_values(&state), ["0", "10", "20", "30"]);
     apply(&mut state, ValuesAction::RemoveWatch("self.ticks * 10".into()));
     assert!(!state.debugger.values.has_history());
-    state.apply_action(UiAction::OpenLab("raft"));
+    state.apply_action(Action::OpenLab("raft"));
     state.open_debugger();
     state.run_frames_until_idle();
     assert!(state.debugger.values.watches.is_empty());

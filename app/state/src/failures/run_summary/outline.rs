@@ -33,13 +33,16 @@ pub(super) fn outline(playback: &Playback, until: RunPosition, missed: Option<Qu
     let (lab, mut summary) = (playback.lab(), RunSummary::default());
     let step = |(event, clause): Told, by_hand| {
         let told = capitalized(&playback.actor_roles().label_ids_with_actor_kinds(&clause)) + ".";
-        Some(SummaryStep { moment: playback.position_after_event(event)?, told, by_hand })
+        Some(SummaryStep { moment: playback.position_after_event(event)?, description: told, by_hand })
     };
     let commands = playback.run().commands.iter().filter(|timed| !timed.disabled);
     let executed = commands.zip(playback.timeline().marks.iter().filter(|mark| !mark.by_chaos));
     let mut faults = Vec::from_iter(executed.filter(|(timed, mark)| {
         let is_fault = timed.command.is_fault()
-            || matches!(timed.command, Command::Verb { .. } | Command::Restart(_) | Command::Apart { .. });
+            || matches!(
+                timed.command,
+                Command::LabCommand { .. } | Command::Restart(_) | Command::Apart { .. }
+            );
         let is_move = sim::command::moves::record(playback.trace(), mark.event).is_some();
         let is_ordering = is_move && sim::command::moves::only_chooses_order(&timed.command);
         is_fault && !is_ordering && mark.at <= until.at && !mark.nothing_to_do
@@ -170,7 +173,7 @@ fn tell_facts(playback: &Playback, event: EventId) -> Option<Told> {
     let rank = |fact: &FactRecord<'_>| {
         let is_new = trace.facts_by_name_up_to(event, fact.name).all(|it| it.event == event);
         // The kernel's facts, such as a restart, are already listed as faults.
-        (!fact.is_from_kernel(), is_new, fact.matters)
+        (!fact.is_from_kernel(), is_new, fact.is_key_event)
     };
     let best = trace.facts.iter_for_event(event).map(|it| rank(&it)).max()?;
     let facts = Vec::from_iter(trace.facts.iter_for_event(event).filter(|it| rank(it) == best).take(2));
@@ -200,7 +203,7 @@ fn new_kinds_of_fact(playback: &Playback, since: Time, until: Time) -> Vec<Event
     }
     let mut new =
         Vec::from_iter(kinds.into_values().filter(|(first, _)| since < first.at && first.at <= until));
-    new.order_by(|(first, count)| (!first.matters, std::cmp::Reverse(*count)));
+    new.order_by(|(first, count)| (!first.is_key_event, std::cmp::Reverse(*count)));
     new.into_iter().take(MAX_STEPS_OF_A_KIND).map(|(first, _)| first.event).collect()
 }
 
@@ -220,7 +223,7 @@ mod tests {
                 .summary
                 .chapters
                 .iter()
-                .map(|it| format!("{}\n", it.told)),
+                .map(|it| format!("{}\n", it.description)),
         )
     }
 

@@ -42,8 +42,8 @@ struct NormalizedOperation {
 /// Converts an imported history to the data that the timeline draws. Times are shifted so that the first operation, fault or
 /// message is at zero.
 pub(super) fn convert_to_timeline_data(imported: &ImportedHistory) -> ConvertedHistory {
-    let real = imported.origins.iter().skip(imported.made_up as usize);
-    let has_timestamps = imported.origins.len() > imported.made_up as usize
+    let real = imported.origins.iter().skip(imported.synthetic_operations as usize);
+    let has_timestamps = imported.origins.len() > imported.synthetic_operations as usize
         && real.clone().all(|o| o.invoked_nanos().is_some());
     let mut unsorted = normalized_operations(imported, has_timestamps);
     unsorted.order_by(|entry| entry.invoked_at);
@@ -52,7 +52,7 @@ pub(super) fn convert_to_timeline_data(imported: &ImportedHistory) -> ConvertedH
     };
     let first = unsorted
         .iter()
-        .skip_while(|entry| entry.history_index < imported.made_up)
+        .skip_while(|entry| entry.history_index < imported.synthetic_operations)
         .map(|entry| entry.invoked_at);
     let sent = imported.messages.iter().filter(|_| has_timestamps).map(|message| message.sent);
     let first = first.chain(imported.marks.iter().filter_map(flag)).chain(sent).min().unwrap_or(0);
@@ -147,7 +147,7 @@ fn normalized_operations(imported: &ImportedHistory, has_timestamps: bool) -> Ve
                 let time_of = |position: u64| position as i64 * UNTIMED_EVENT_SPACING_NS;
                 let completed = operation.completed.map(time_of);
                 // The synthetic writes that set initial values complete before everything else.
-                let made_up = (history_index < imported.made_up as usize).then_some(i64::MIN);
+                let made_up = (history_index < imported.synthetic_operations as usize).then_some(i64::MIN);
                 let label_with_reply = check::versioned_operation_label(operation);
                 // The timeline would append a successful result to the label a second time.
                 let is_result_in_label =

@@ -81,7 +81,7 @@ pub(super) fn add_message_arrows(
             to: *to,
             kind,
             end,
-            asks: !message.name.ends_with("_ok"),
+            is_request: !message.name.ends_with("_ok"),
             routine: false,
             rank: if from.is_client() { RoleCategory::Client } else { RoleCategory::Follower },
         });

@@ -1,6 +1,6 @@
 //! Tests that a learner's work on a problem is saved and restored.
 
-use actions::{ProblemAction, ProblemView, RunEdit, UiAction};
+use actions::{Action, ProblemAction, ProblemView, RunEdit};
 use lessons::assignment::format::incident::DiagnosisVerdict;
 use sim::Time;
 
@@ -18,7 +18,7 @@ const HOMEWORK: &str = "---\ntitle: H\nlab: raft nodes=3 load=off\nfor: 1s\npoin
 
 fn open_in(state: &mut State, text: &str) {
     state.open_assignment(Assignment::parse("p.md", text).unwrap());
-    state.apply_action(UiAction::Open(None));
+    state.apply_action(Action::Open(None));
     state.run_frames_until_idle();
 }
 
@@ -53,21 +53,21 @@ fn interrupt(state: &mut State) {
     let address = state.remember_url_fragment().unwrap();
     let work = |it: &State| {
         let choices = serde_json::to_value(open(it).choices(it.playback.run())).unwrap();
-        (choices, it.home, open(it).winning_score(), it.saved.progress.clone(), it.saved.programs.clone())
+        (choices, it.page, open(it).winning_score(), it.saved.progress.clone(), it.saved.programs.clone())
     };
     let (before, link) = (work(state), open(state).unanswered_link_param());
     *state = tab(state, &address);
     assert_eq!(work(state), before);
-    state.apply_action(UiAction::OpenLab("2pc"));
+    state.apply_action(Action::OpenLab("2pc"));
     state.remember_url_fragment().unwrap();
     assert_eq!(work(&tab(state, &address)), before);
-    state.apply_action(UiAction::OpenText(format!("#{link}")));
+    state.apply_action(Action::OpenText(format!("#{link}")));
     state.run_frames_until_idle();
     assert_eq!(work(state), before);
 }
 
 fn issue(state: &mut State, command: &str) {
-    state.apply_action(UiAction::Do(sim::command::parse_command(command).unwrap()));
+    state.apply_action(Action::Do(sim::command::parse_command(command).unwrap()));
     state.run_frames_until_idle();
 }
 
@@ -89,7 +89,7 @@ fn a_puzzle_keeps_its_commands_clues_and_win_and_can_be_started_again() {
     state.apply_work_action(WorkAction::RevealClue(0));
     interrupt(&mut state);
     assert_eq!(state.saved.fact_count(&open(&state).work_name(), Fact::Clue), 1);
-    state.apply_action(UiAction::Window(actions::command::Command::Undo));
+    state.apply_action(Action::Menu(actions::command::MenuCommand::Undo));
     state.run_frames_until_idle();
     issue(&mut state, "crash n2");
     interrupt(&mut state);
@@ -106,7 +106,7 @@ fn work_that_an_earlier_release_left_open_is_saved() {
     let mut state = started(PUZZLE);
     issue(&mut state, "crash n1");
     let mut state = State::restore(SavedState { programs: Default::default(), ..state.to_saved_state() });
-    state.apply_action(UiAction::OpenLab("2pc"));
+    state.apply_action(Action::OpenLab("2pc"));
     open_in(&mut state, PUZZLE);
     assert_eq!(state.playback.run().commands.len(), 1);
 }
@@ -114,7 +114,7 @@ fn work_that_an_earlier_release_left_open_is_saved() {
 #[test]
 fn a_repair_stays_passed_without_another_test() {
     let mut state = started(BUG);
-    state.apply_action(UiAction::Edit(RunEdit::Code(
+    state.apply_action(Action::Edit(RunEdit::Code(
         "fn request(r) { reply(r, #{ echo: r.echo }); }".to_owned(),
     )));
     state.run_frames_until_idle();
@@ -131,7 +131,7 @@ fn a_repair_stays_passed_without_another_test() {
 
     // The solved copy has the repair, even if the learner went back to the bug before starting again.
     let repair = state.program_text().unwrap().to_owned();
-    state.apply_action(UiAction::Edit(RunEdit::Code(state.starter_program().unwrap().to_owned())));
+    state.apply_action(Action::Edit(RunEdit::Code(state.starter_program().unwrap().to_owned())));
     state.apply_work_action(WorkAction::Restart);
     let copy = state.saved.other_copies(open(&state))[0].text.to_owned();
     state.apply_work_action(WorkAction::Restore(copy));
@@ -212,7 +212,7 @@ fn each_student_keeps_their_own_answers_however_long_the_assignment_is() {
         issue(&mut state, "crash n2");
         let lagging = state.remember_url_fragment().unwrap();
         assert_eq!(lagging.starts_with("resume="), words > 0);
-        state.apply_action(UiAction::Assign(Some(open(&state).link_param_for("ada", &["1 2".to_owned()]))));
+        state.apply_action(Action::Assign(Some(open(&state).link_param_for("ada", &["1 2".to_owned()]))));
         state.apply_work_action(WorkAction::SetSubmitter("Ada".to_owned()));
         assert_eq!(open(&tab(&state, &lagging)).scheme.answers, ["1 2"]);
         interrupt(&mut state);

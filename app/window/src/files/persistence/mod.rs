@@ -86,10 +86,10 @@ pub struct StartupState {
     /// The restored state.
     pub saved: SavedState,
     /// A message for the learner if the saved state could not be fully restored.
-    pub told: Option<String>,
+    pub notice: Option<String>,
     /// The text of a saved state that was backed up because it could not be read or crashed the app. The backup may date from an
     /// earlier start. `None` if there is no backup.
-    pub aside: Option<String>,
+    pub backup: Option<String>,
 }
 
 impl StatePersister {
@@ -114,38 +114,38 @@ impl StatePersister {
                 let before =
                     storage.before(STATE_STORAGE_KEY).and_then(|text| SavedState::from_json(&text).ok());
                 let saved = before.unwrap_or_else(|| SavedState::salvage_from_damaged_json(&stored_text));
-                StartupState { saved, told: Some(message), aside: Some(stored_text.clone()) }
+                StartupState { saved, notice: Some(message), backup: Some(stored_text.clone()) }
             }
         };
         let saver = Saver::new(known_json, startup.saved.clone());
         // Back up a run from a newer version unchanged, so that the newer version can still open it.
-        if startup.aside.is_none()
+        if startup.backup.is_none()
             && startup.saved.lesson.is_none()
             && let Some(Err(message)) = startup.saved.parse_run()
         {
             let saved = std::mem::take(&mut startup.saved);
-            (startup.saved, startup.aside) = (saved.without_run(false), Some(stored_text.clone()));
-            startup.told = Some(message);
+            (startup.saved, startup.backup) = (saved.without_run(false), Some(stored_text.clone()));
+            startup.notice = Some(message);
         }
         if consecutive_crash_count > 0
             && !is_opened_by_link
-            && startup.aside.is_none()
+            && startup.backup.is_none()
             && (startup.saved.has_open_run() || consecutive_crash_count > 1)
         {
             let saved = std::mem::take(&mut startup.saved);
-            (startup.saved, startup.aside) =
+            (startup.saved, startup.backup) =
                 (saved.without_run(consecutive_crash_count > 1), Some(stored_text.clone()));
-            startup.told = Some(CRASH_RECOVERY_MESSAGE.to_owned());
+            startup.notice = Some(CRASH_RECOVERY_MESSAGE.to_owned());
         }
-        if let Some(backup) = &startup.aside {
+        if let Some(backup) = &startup.backup {
             // After a second crash in a row, keep the first backup, which is more complete.
             if (consecutive_crash_count < 2 || storage.read(STATE_BACKUP_STORAGE_KEY).is_none())
                 && let Err(error) = storage.write(STATE_BACKUP_STORAGE_KEY, backup)
             {
-                startup.told = Some(format!("Could not back up the data from your last visit: {error}"));
+                startup.notice = Some(format!("Could not back up the data from your last visit: {error}"));
             }
         }
-        startup.aside = storage.read(STATE_BACKUP_STORAGE_KEY).or(startup.aside);
+        startup.backup = storage.read(STATE_BACKUP_STORAGE_KEY).or(startup.backup);
         let keeper = StatePersister {
             storage,
             saver,
@@ -288,24 +288,24 @@ pub(crate) mod tests {
         let mut shelf = Shelf::default();
         shelf.write(STATE_STORAGE_KEY, &saved(RUN).to_json()).unwrap();
         let (stopped, begin) = visit(&shelf, false);
-        assert_eq!((begin.saved.run.as_deref(), begin.told, begin.aside), (Some(RUN), None, None));
+        assert_eq!((begin.saved.run.as_deref(), begin.notice, begin.backup), (Some(RUN), None, None));
         drop(stopped);
         // The second start drops the run. If that crashes too, the third resets the layout and the text size.
         let (stopped, begin) = visit(&shelf, false);
-        assert_eq!((begin.saved.run, begin.told.as_deref()), (None, Some(CRASH_RECOVERY_MESSAGE)));
+        assert_eq!((begin.saved.run, begin.notice.as_deref()), (None, Some(CRASH_RECOVERY_MESSAGE)));
         assert_eq!(begin.saved.preferences.text_scale, 3.0);
-        assert_eq!(SavedState::from_json(&begin.aside.unwrap()).unwrap().run.as_deref(), Some(RUN));
+        assert_eq!(SavedState::from_json(&begin.backup.unwrap()).unwrap().run.as_deref(), Some(RUN));
         drop(stopped);
         let (mut keeper, begin) = visit(&shelf, false);
         assert_eq!(begin.saved.preferences.text_scale, 1.0);
-        assert_eq!(SavedState::from_json(&begin.aside.unwrap()).unwrap(), saved(RUN));
+        assert_eq!(SavedState::from_json(&begin.backup.unwrap()).unwrap(), saved(RUN));
         // This start succeeds, so the next visit is normal. The backup is still available.
         while keeper.record_painted_frame() {}
         let mut state = State::restore(begin.saved);
         keeper.save(&mut state);
         drop(keeper);
         let (_, begin) = visit(&shelf, false);
-        assert_eq!((begin.told, begin.aside.is_some()), (None, true));
+        assert_eq!((begin.notice, begin.backup.is_some()), (None, true));
     }
 
     #[test]
@@ -316,7 +316,7 @@ pub(crate) mod tests {
         keeper.clear_startup_attempt();
         assert_eq!(shelf.read(STARTUP_CRASH_COUNT_KEY), None);
         assert_eq!(visit(&shelf, true).1.saved.run.as_deref(), Some(RUN));
-        assert_eq!(visit(&shelf, true).1.told, None, "a link is opened instead: nothing is set aside");
+        assert_eq!(visit(&shelf, true).1.notice, None, "a link is opened instead: nothing is set aside");
     }
 
     #[test]
@@ -325,8 +325,8 @@ pub(crate) mod tests {
         let damaged = saved(RUN).to_json().replace("\"tab\":\"Inspector\"", "\"tab\":\"Nowhere\"");
         shelf.write(STATE_STORAGE_KEY, &damaged).unwrap();
         let (_, begin) = visit(&shelf, false);
-        assert!(begin.told.unwrap().contains("backup"));
-        assert_eq!(begin.aside, Some(damaged));
+        assert!(begin.notice.unwrap().contains("backup"));
+        assert_eq!(begin.backup, Some(damaged));
     }
 
     #[test]
@@ -335,11 +335,11 @@ pub(crate) mod tests {
         let later = saved("potholes 7\nlab yours 3\nshown 2s\n").to_json();
         shelf.write(STATE_STORAGE_KEY, &later).unwrap();
         let (mut keeper, begin) = visit(&shelf, false);
-        assert!(begin.told.unwrap().starts_with("Could not reopen your last run: "));
-        assert_eq!(begin.aside.as_ref(), Some(&later));
+        assert!(begin.notice.unwrap().starts_with("Could not reopen your last run: "));
+        assert_eq!(begin.backup.as_ref(), Some(&later));
         keeper.save(&mut State::restore(begin.saved));
         keeper.clear_startup_attempt();
-        assert_eq!(visit(&shelf, false).1.aside, Some(later));
+        assert_eq!(visit(&shelf, false).1.backup, Some(later));
     }
 
     #[test]
@@ -376,7 +376,7 @@ pub(crate) mod tests {
         let mut state = State::restore(begin.saved);
         while state.playback.advance_seek_and_checks(u64::MAX) != run::PlaybackProgress::Done {}
         keeper.save_if_changed(&mut state);
-        state.apply_action(actions::UiAction::Do(sim::command::parse_command("crash n3").unwrap()));
+        state.apply_action(actions::Action::Do(sim::command::parse_command("crash n3").unwrap()));
         keeper.save_if_changed(&mut state);
         let kept = SavedState::from_json(&shelf.read(STATE_STORAGE_KEY).unwrap()).unwrap();
         assert!(kept.run.unwrap().contains("crash n3"));

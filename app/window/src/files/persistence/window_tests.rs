@@ -1,6 +1,6 @@
 //! Windows that share their storage lose no work.
 
-use actions::{RunEdit, UiAction};
+use actions::{Action, RunEdit};
 use lessons::LessonFolder;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -18,10 +18,10 @@ struct Window {
 impl Window {
     fn open(storage: &(impl Place + Clone + 'static)) -> Window {
         let (persister, startup) = StatePersister::open(Box::new(storage.clone()), None, false);
-        assert_eq!(startup.told, None);
+        assert_eq!(startup.notice, None);
         let mut window = Window { persister, state: State::restore(startup.saved) };
         if window.state.program_text().is_none() {
-            window.act(UiAction::OpenLab("yours"));
+            window.act(Action::OpenLab("yours"));
         }
         window.end_frame();
         window
@@ -36,7 +36,7 @@ impl Window {
         self.persister.save(&mut self.state);
     }
 
-    fn act(&mut self, action: UiAction) {
+    fn act(&mut self, action: Action) {
         self.state.apply_action(action);
         self.end_frame();
     }
@@ -111,7 +111,7 @@ proptest! {
                     window.end_frame();
                     prop_assert_eq!(window.editor_text(), &typed[index]);
                 }
-                Step::Run => window.act(UiAction::Edit(RunEdit::Code(shown))),
+                Step::Run => window.act(Action::Edit(RunEdit::Code(shown))),
                 Step::Save => {
                     window.save();
                     prop_assert_eq!(window.editor_text(), shown);
@@ -143,7 +143,7 @@ fn a_conflict_is_reported_and_either_text_can_be_restored() {
     b.save();
     let mut reloaded = Window::open(&shelf);
     assert_eq!(reloaded.texts(), ["# a", "# b"]);
-    reloaded.act(UiAction::Edit(RunEdit::Code("# b".to_owned())));
+    reloaded.act(Action::Edit(RunEdit::Code("# b".to_owned())));
     assert_eq!(Window::open(&shelf).texts(), ["# b", "# a"]);
 }
 
@@ -189,8 +189,8 @@ fn conflicting_work_on_a_problem_is_kept() {
 fn a_program_in_the_other_language_survives_another_windows_program() {
     let (shelf, mut a, mut b) = two_windows();
     let programs = ["fn request(r) { reply(r); } // a", "fn request(r) { reply(r); } // b"];
-    a.act(UiAction::Edit(RunEdit::Code(programs[0].to_owned())));
-    b.act(UiAction::Edit(RunEdit::Code(programs[1].to_owned())));
+    a.act(Action::Edit(RunEdit::Code(programs[0].to_owned())));
+    b.act(Action::Edit(RunEdit::Code(programs[1].to_owned())));
     assert_eq!(Window::open(&shelf).texts(), [programs[1], programs[0]]);
 }
 
@@ -206,7 +206,7 @@ fn a_stale_window_reverts_no_choice() {
     predict(&mut used, "tea");
     used.state.saved.preferences.theme = ThemeChoice::Dark;
     used.state.saved.folder = Some(LessonFolder::from_single_lesson("a.md", "text"));
-    used.act(UiAction::OpenLab("raft"));
+    used.act(Action::OpenLab("raft"));
     let before = stored(&shelf);
     stale.state.playback.seek(sim::RunPosition::end_of(sim::Time::millis(100)));
     stale.save();

@@ -1,8 +1,8 @@
 //! The program panel's title row, buttons and menu.
 
-use actions::command::Command;
+use actions::command::MenuCommand;
 use actions::icon::Icon;
-use actions::{DebugAction, DebugCommand, RunEdit, UiAction};
+use actions::{Action, DebugAction, DebugCommand, RunEdit};
 use drawing::shortcuts::localize_shortcuts;
 use drawing::theme;
 use drawing::widgets::{self, Button};
@@ -22,7 +22,7 @@ pub(super) fn show_title_row(
     title: &str,
     language: Language,
     is_phone_layout: bool,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     ui.horizontal(|ui| {
         widgets::heading(ui, 3, theme::heading_text(title));
@@ -31,7 +31,7 @@ pub(super) fn show_title_row(
             if !is_phone_layout
                 && widgets::icon_button(ui, Icon::ChevronRight, "Hide the program", "").clicked()
             {
-                actions.push(UiAction::Window(Command::ToggleInspector));
+                actions.push(Action::Menu(MenuCommand::ToggleInspector));
             }
             show_header_links(ui, state, language, is_phone_layout, actions);
         });
@@ -43,14 +43,14 @@ pub(super) fn show_header_links(
     state: &State,
     language: Language,
     is_phone_layout: bool,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     if is_phone_layout {
         show_debug_button(ui, state);
     }
     let reference = widgets::text_link(ui, &format!("{} reference", language.name()));
-    if reference.on_hover_text(Command::ShowRhaiReference.entry().label).clicked() {
-        actions.push(UiAction::Window(Command::ShowRhaiReference));
+    if reference.on_hover_text(MenuCommand::ShowRhaiReference.entry().label).clicked() {
+        actions.push(Action::Menu(MenuCommand::ShowRhaiReference));
     }
 }
 
@@ -98,7 +98,7 @@ pub(super) fn show_program_menu(
     ui: &mut Ui,
     state: &State,
     buffer: &EditorBuffer,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) -> Option<EditorButtonAction> {
     // In a challenge, the built-in program is the solution.
     if let Some(default) = state
@@ -108,24 +108,24 @@ pub(super) fn show_program_menu(
     {
         let restore = ui.button("Restore the default program");
         if restore.on_hover_text(KEPT_AS_DRAFT_TIP).clicked() {
-            actions.push(UiAction::Edit(RunEdit::Code(default.to_owned())));
+            actions.push(Action::Edit(RunEdit::Code(default.to_owned())));
         }
     }
     if state.is_program_challenge()
         && let Some(starter) = state.starter_program().filter(|starter| *starter != buffer.text)
         && ui.button("Restore the starter code").on_hover_text(KEPT_AS_DRAFT_TIP).clicked()
     {
-        actions.push(UiAction::Edit(RunEdit::Code(starter.to_owned())));
+        actions.push(Action::Edit(RunEdit::Code(starter.to_owned())));
     }
     if let Some(other) = state.other_language() {
         let switch = ui.button(format!("Switch to {}", other.name()));
         if switch.on_hover_text("Your work in each language is kept").clicked() {
-            actions.push(UiAction::Edit(RunEdit::Parameter(language_setting(other))));
+            actions.push(Action::Edit(RunEdit::Parameter(language_setting(other))));
         }
     }
     for draft in state.earlier_drafts() {
         if ui.button(earlier_draft_label(state, draft)).clicked() {
-            actions.push(UiAction::Edit(RunEdit::Code(draft.to_owned())));
+            actions.push(Action::Edit(RunEdit::Code(draft.to_owned())));
         }
     }
     let finds = ui.button("Find and replace").clicked();

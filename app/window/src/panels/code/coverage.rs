@@ -1,6 +1,6 @@
 //! What a passed test has covered, and the lines of the program that it never ran.
 
-use actions::{SidePanelTab, UiAction};
+use actions::{Action, SidePanelTab};
 use drawing::theme::{self, spacing};
 use drawing::widgets;
 use eframe::egui::{Id, Ui};
@@ -12,7 +12,7 @@ fn scroll_request_id() -> Id {
 }
 
 /// Says what the latest search covered, with a link to the untested lines.
-pub fn show_report(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_report(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let Some(report) = state.coverage_report() else { return };
     ui.add_space(spacing::STANDARD_GAP);
     let is_edited = state.restorable_program_draft().is_some_and(|draft| state.program_text() != Some(draft));
@@ -25,8 +25,8 @@ pub fn show_report(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         && widgets::text_link(ui, "Show the untested code").clicked()
     {
         ui.data_mut(|data| data.insert_temp(scroll_request_id(), true));
-        actions.extend(state.page.is_some().then_some(UiAction::Open(None)));
-        actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
+        actions.extend(state.overlay.is_some().then_some(Action::Open(None)));
+        actions.push(Action::ShowTab(SidePanelTab::CodeEditor));
     }
 }
 

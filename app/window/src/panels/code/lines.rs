@@ -28,7 +28,7 @@ impl ExecutedLineHighlights {
         shows_running_program: bool,
     ) -> Option<u32> {
         let playback = &state.playback;
-        if state.working.is_some() && shows_running_program {
+        if state.seek_progress.is_some() && shows_running_program {
             return None;
         }
         let has_left_debugger =

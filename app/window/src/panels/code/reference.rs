@@ -2,7 +2,7 @@
 //!
 //! The files use a subset of Markdown: headings, paragraphs, lists, code blocks and tables, with inline code, bold text and links.
 
-use actions::command::Command;
+use actions::command::MenuCommand;
 use actions::icon::Icon;
 use drawing::shortcuts::localize_shortcuts;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
@@ -57,7 +57,7 @@ impl LanguageReferencePage {
         ui.horizontal(|ui| {
             let width = ui.available_width() - theme::control_height(ui) - spacing::STANDARD_GAP;
             ui.allocate_ui(vec2(width, 0.0), |ui| {
-                ui.add(Label::new(theme::title_text(Command::ShowRhaiReference.entry().label)).wrap())
+                ui.add(Label::new(theme::title_text(MenuCommand::ShowRhaiReference.entry().label)).wrap())
             });
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 is_closed |= widgets::icon_button(ui, Icon::Close, "Close the reference", "Esc").clicked();

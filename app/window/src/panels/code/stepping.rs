@@ -1,6 +1,6 @@
 //! The program panel's part in the debugger: the step buttons, and the marks and values on the lines that ran.
 
-use actions::{Answer, CodeAction, DebugAction, LineMotion, UiAction};
+use actions::{Action, Answer, CodeAction, DebugAction, LineMotion};
 use drawing::icons::StepIcon;
 use drawing::widgets;
 use drawing::widgets::code::{Annotation, LineRequest};
@@ -108,10 +108,10 @@ pub(super) fn status_text(state: &State, shows_running_program: bool) -> String 
 }
 
 /// Passes a question about a line of the editor's text to the debugger.
-pub(super) fn ask(state: &State, request: LineRequest, lines: LineMap, actions: &mut Vec<UiAction>) {
+pub(super) fn ask(state: &State, request: LineRequest, lines: LineMap, actions: &mut Vec<Action>) {
     let (LineRequest::Runs(line) | LineRequest::Values(line)) = request;
     let Some(line) = lines.to_program(line).map(SourceLine::new) else {
-        return actions.push(UiAction::Say("Your changes have not run yet. Press “Run it” first".to_owned()));
+        return actions.push(Action::Toast("Your changes have not run yet. Press “Run it” first".to_owned()));
     };
     match request {
         LineRequest::Runs(_) => state.queued_actions.push(CodeAction::AskLineRuns(line)),

@@ -1,6 +1,6 @@
 //! The tabs of a program's files, and adding, renaming and deleting a file.
 
-use actions::UiAction;
+use actions::Action;
 use actions::icon::Icon;
 use drawing::theme::{self, TextSize, spacing};
 use drawing::widgets::{self, Button};
@@ -80,7 +80,7 @@ impl FileTabs {
         program: &SplitProgram<'_>,
         open: &mut OpenFile,
         error_line: Option<u32>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) -> Option<String> {
         if self.form.is_some() {
             return self.show_form(ui, program.text, open);
@@ -153,7 +153,7 @@ impl FileTabs {
         ui: &mut Ui,
         program: &str,
         file: FileSpan<'_>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) -> Option<String> {
         let name = file.name;
         let mut entry = |verb: &str, obstacle: Option<&str>| {
@@ -173,7 +173,7 @@ impl FileTabs {
             return None;
         }
         let changed = change_files(program, |files| files.retain(|it| it.name != name));
-        actions.push(UiAction::Say(match &changed {
+        actions.push(Action::Toast(match &changed {
             Ok(_) => {
                 self.deleted = Some(ProgramFile::new(name, file.text));
                 let hint =
@@ -262,7 +262,7 @@ fn show_tab(ui: &mut Ui, file: &FileSpan<'_>, is_open: bool, has_error: bool) ->
     widgets::set_accessible_selection(ui, &response, Role::Tab, is_open, &name);
     widgets::paint_focus_ring(ui, &response, rect.shrink(4.0), 2);
     if is_open || response.hovered() {
-        let line = if is_open { palette.act } else { palette.hairline };
+        let line = if is_open { palette.accent } else { palette.hairline };
         ui.painter().hline(rect.x_range(), rect.bottom() - 1.0, Stroke::new(2.0, line));
     }
     let left = rect.left() + spacing::STANDARD_GAP;

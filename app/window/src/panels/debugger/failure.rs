@@ -1,7 +1,7 @@
 //! The run's failure and its story, which stay the same wherever the playhead is.
 
 use actions::verdict::Verdict;
-use actions::{DebugAction, DebugCommand, UiAction};
+use actions::{Action, DebugAction, DebugCommand};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Layout, ProgressBar, Ui};
@@ -9,14 +9,14 @@ use state::State;
 
 use crate::panels::failures::{requirement, verdict};
 
-pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if requirement::show(ui, state, actions) {
         return;
     }
     let go_to_failure = || state.queued_actions.push(DebugAction::Run(DebugCommand::GoToFailure));
     if state.is_looking_for_failure() {
         ui.label(theme::muted_text(ui, "Replaying the run to find its failure…"));
-        ui.add(ProgressBar::new(state.working.unwrap_or_default()).desired_width(ui.available_width()));
+        ui.add(ProgressBar::new(state.seek_progress.unwrap_or_default()).desired_width(ui.available_width()));
     } else if let Some(story) = state.story() {
         let harm = story.harm();
         let verdict = if harm.is_failure() { Verdict::Violated } else { Verdict::NotGuaranteed };

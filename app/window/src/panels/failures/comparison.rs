@@ -1,7 +1,7 @@
 //! The "Side by side" panel: chooses a second run to compare with, and shows both runs' guarantees and their first difference.
 
-use actions::command::Command as Key;
-use actions::{ComparisonVariation, SidePanelTab, UiAction};
+use actions::command::MenuCommand;
+use actions::{Action, ComparisonVariation, SidePanelTab};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{self, Popup, Ui};
@@ -25,7 +25,7 @@ pub struct ComparisonPanel {
 
 impl ComparisonPanel {
     /// Shows the "Side by side" panel, which chooses a second run and compares it with the open one.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         widgets::heading(ui, 2, theme::title_text("Side by side"));
         ui.label(theme::secondary_text(
             ui,
@@ -40,8 +40,9 @@ impl ComparisonPanel {
         self.show_comparison_form(ui, &state.playback, actions);
     }
 
-    fn show_comparison_form(&mut self, ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
-        let mut compare = |change| actions.push(UiAction::Beside(actions::ComparisonAction::Compare(change)));
+    fn show_comparison_form(&mut self, ui: &mut Ui, playback: &Playback, actions: &mut Vec<Action>) {
+        let mut compare =
+            |change| actions.push(Action::Comparison(actions::ComparisonAction::Compare(change)));
         widgets::heading(ui, 3, theme::heading_text("Change one setting in the second run"));
         let picker = widgets::dropdown_button(ui, "Toggle a planted bug", "");
         Popup::menu(&picker).show(|ui| {
@@ -115,7 +116,7 @@ fn show_active_comparison(
     ui: &mut Ui,
     playback: &Playback,
     comparison: &SideBySideComparison,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let same_lab = matches!(comparison.difference_from_original(), ComparisonVariation::Setting(_));
     if same_lab {
@@ -144,16 +145,16 @@ fn show_active_comparison(
     }
     ui.add_space(spacing::STANDARD_GAP);
     if same_lab && Button::secondary("Change settings in both runs").full_width().show(ui).clicked() {
-        actions.push(UiAction::ShowTab(SidePanelTab::Settings));
+        actions.push(Action::ShowTab(SidePanelTab::Settings));
     }
     if Button::secondary("Copy link to this comparison").full_width().show(ui).clicked() {
-        actions.push(UiAction::Window(Key::CopyLink));
+        actions.push(Action::Menu(MenuCommand::CopyLink));
     }
     if Button::secondary("Save a picture of both runs").full_width().show(ui).clicked() {
-        actions.push(UiAction::Beside(actions::ComparisonAction::SavePicture));
+        actions.push(Action::Comparison(actions::ComparisonAction::SavePicture));
     }
     if Button::secondary("Stop comparing").full_width().show(ui).clicked() {
-        actions.push(UiAction::Beside(actions::ComparisonAction::EndComparison));
+        actions.push(Action::Comparison(actions::ComparisonAction::EndComparison));
     }
     let [left, right] = comparison.run_titles();
     show_run_guarantees(ui, &format!("{left} (left)"), playback);
@@ -174,7 +175,7 @@ fn show_first_difference(
     heading: &str,
     comparison: &SideBySideComparison,
     difference: Option<&FirstDifferenceBetweenRuns>,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     ui.label(theme::heading_text(heading));
     let Some(difference) = difference else {
@@ -189,7 +190,7 @@ fn show_first_difference(
             ComparisonVariation::Lab(_) => event.clone(),
         };
         if widgets::timed_event_row(ui, &difference.at.to_string(), &format!("{title}: {event}")).clicked() {
-            actions.push(UiAction::Beside(actions::ComparisonAction::ToDifference(difference.at)));
+            actions.push(Action::Comparison(actions::ComparisonAction::ToDifference(difference.at)));
         }
     }
 }

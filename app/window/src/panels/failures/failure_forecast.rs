@@ -1,7 +1,7 @@
 //! The "Point of no return" panel: a chart of how often the failure recurs when the run is replayed from each point in time.
 
 use actions::within::Within;
-use actions::{UiAction, WhatIfAnalysisAction};
+use actions::{Action, WhatIfAnalysisAction};
 use drawing::theme::{self, TextSize, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{CornerRadius, Rect, Role, Sense, Shape, Stroke, Ui, WidgetInfo, pos2, vec2};
@@ -23,12 +23,12 @@ const HOVER_HIT_DISTANCE: f32 = 14.0;
 
 /// Shows the "Point of no return" analysis, which replays a failing run from many points to find when the failure became
 /// inevitable. Until it has been started, shows only the button that starts it.
-pub fn show_failure_inevitability_analysis(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_failure_inevitability_analysis(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let Some(futures) = state.failure_forecast() else {
         let tip = "Finds when the failure became inevitable by replaying the run from many points, with the same faults \
              but different random choices. Pending timers and messages in flight keep their timing.";
         if Button::secondary("Find the point of no return").tooltip(tip).full_width().show(ui).clicked() {
-            actions.push(UiAction::Futures(WhatIfAnalysisAction::Begin(DEFAULT_CONTINUATIONS_PER_FORK)));
+            actions.push(Action::WhatIf(WhatIfAnalysisAction::Begin(DEFAULT_CONTINUATIONS_PER_FORK)));
         }
         return;
     };
@@ -38,7 +38,7 @@ pub fn show_failure_inevitability_analysis(ui: &mut Ui, state: &State, actions: 
     if !state.forecast_matches_current_run() {
         ui.label(theme::secondary_text(ui, "These results are for another branch."));
         if Button::secondary("Switch to that branch").full_width().show(ui).clicked() {
-            actions.push(UiAction::Futures(WhatIfAnalysisAction::ReturnToOriginalRun));
+            actions.push(Action::WhatIf(WhatIfAnalysisAction::ReturnToOriginalRun));
         }
     }
     let steps = analysis.plan().fork_points().len();
@@ -54,13 +54,13 @@ pub fn show_failure_inevitability_analysis(ui: &mut Ui, state: &State, actions: 
     show_forecast_conclusion(ui, analysis, decided, futures.is_running(), actions);
     ui.horizontal(|ui| {
         if Button::secondary("Close").show(ui).clicked() {
-            actions.push(UiAction::Futures(WhatIfAnalysisAction::Close));
+            actions.push(Action::WhatIf(WhatIfAnalysisAction::Close));
         }
         // This button comes last, so that no other button moves under the pointer when it disappears.
         if futures.is_running()
             && Button::secondary("Stop").tooltip("Stop and keep the results so far").show(ui).clicked()
         {
-            actions.push(UiAction::Futures(WhatIfAnalysisAction::StopFailureForecast));
+            actions.push(Action::WhatIf(WhatIfAnalysisAction::StopFailureForecast));
         }
     });
 }
@@ -82,7 +82,7 @@ fn show_forecast_conclusion(
     analysis: &FailureForecaster,
     conclusion: ViolationOnsetEstimate,
     is_running: bool,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let counted = |at: usize| analysis.estimates().get(at).map(format_failure_count).unwrap_or_default();
     let ViolationOnsetEstimate::At(jump) = conclusion else {
@@ -123,18 +123,18 @@ fn show_forecast_conclusion(
             " Not every event was tested, so the decisive one may be up to {others} earlier."
         ));
     }
-    let row = widgets::timed_event_row(ui, &step.at.at.to_string(), &step.told);
+    let row = widgets::timed_event_row(ui, &step.at.at.to_string(), &step.description);
     if let (true, Some(event)) =
         (row.on_hover_text("Go to this event and show its causes").clicked(), step.event)
     {
-        actions.push(UiAction::ShowEvent(event));
-        actions.push(UiAction::OpenWhy(event));
+        actions.push(Action::ShowEvent(event));
+        actions.push(Action::OpenWhy(event));
     }
     ui.label(theme::body_text(sentence));
-    let open = |ui: &mut Ui, label: &str, step: usize, breaks: bool, actions: &mut Vec<UiAction>| {
+    let open = |ui: &mut Ui, label: &str, step: usize, breaks: bool, actions: &mut Vec<Action>| {
         let tip = "Opens a branch with the same faults but different random choices from that point on";
         if Button::secondary(label).tooltip(tip).full_width().show(ui).clicked() {
-            actions.push(UiAction::Futures(WhatIfAnalysisAction::Open { step, breaks }));
+            actions.push(Action::WhatIf(WhatIfAnalysisAction::Open { step, breaks }));
         }
     };
     if analysis.estimates().get(before).is_some_and(|point| point.escapes.is_some()) {
@@ -150,7 +150,7 @@ fn show_failure_rate_chart(
     state: &State,
     analysis: &FailureForecaster,
     jump: Option<FailureProbabilityJump>,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let palette = theme::palette(ui);
     let (rect, response) = ui.allocate_exact_size(vec2(ui.available_width(), CHART_HEIGHT), Sense::click());
@@ -211,7 +211,11 @@ fn show_failure_rate_chart(
     }
     let now = state.playback.shown_moment().at;
     if state.forecast_matches_current_run() && now <= analysis.plan().base_run_violation_time() {
-        shapes.push(Shape::vline(x(now), plot_area.y_range(), Stroke::new(spacing::LINE_WIDTH, palette.act)));
+        shapes.push(Shape::vline(
+            x(now),
+            plot_area.y_range(),
+            Stroke::new(spacing::LINE_WIDTH, palette.accent),
+        ));
     }
     ui.painter().extend(shapes);
     let spoken = match jump.and_then(|jump| Some((analysis.plan().fork_points().get(jump.step)?, jump))) {
@@ -230,10 +234,11 @@ fn show_failure_rate_chart(
         return;
     };
     let step = &analysis.plan().fork_points()[*at];
-    let text = format!("{}: {}\n{} replays failed", step.at.at, step.told, format_failure_count(point));
+    let text =
+        format!("{}: {}\n{} replays failed", step.at.at, step.description, format_failure_count(point));
     let clicked = response.clicked();
     response.on_hover_text(text);
     if clicked && state.forecast_matches_current_run() {
-        actions.push(UiAction::Seek(step.at));
+        actions.push(Action::Seek(step.at));
     }
 }

@@ -1,6 +1,6 @@
 //! The list of guarantees: each with its standard name, its definition and its status, followed by the coverage goals.
 
-use actions::UiAction;
+use actions::Action;
 use actions::text_format::truncate_numbers_to_three_decimals;
 use actions::verdict::Verdict;
 use drawing::theme::{self, spacing};
@@ -190,7 +190,7 @@ fn count_guarantees(rows: &[GuaranteeRow]) -> (usize, usize) {
 }
 
 /// Shows the "Guarantees" list, with the status of each guarantee of the run at the playback position.
-pub(super) fn show_guarantee_list(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+pub(super) fn show_guarantee_list(ui: &mut Ui, playback: &Playback, actions: &mut Vec<Action>) {
     let rows = guarantee_rows(playback);
     let (satisfied_count, total_count) = count_guarantees(&rows);
     let count = match (satisfied_count, total_count) {
@@ -233,7 +233,7 @@ pub(super) fn show_guarantee_list(ui: &mut Ui, playback: &Playback, actions: &mu
     show_coverage_goals(ui, playback);
 }
 
-fn show_guarantee_row(ui: &mut Ui, lab: &dyn Lab, row: &GuaranteeRow, actions: &mut Vec<UiAction>) {
+fn show_guarantee_row(ui: &mut Ui, lab: &dyn Lab, row: &GuaranteeRow, actions: &mut Vec<Action>) {
     let name = row
         .show_name_and_status(ui)
         .on_hover_text(format!("ID: {}", lab.names().alias_or_id(NameKind::Guarantee, row.id)));
@@ -246,8 +246,8 @@ fn show_guarantee_row(ui: &mut Ui, lab: &dyn Lab, row: &GuaranteeRow, actions: &
         if row.applicability == GuaranteeApplicability::Guaranteed { palette.broken } else { palette.text };
     widgets::indented_label(ui, DETAIL_INDENT, theme::secondary_text(ui, text).color(colour));
     if name.clicked() {
-        actions.push(UiAction::ShowEvent(violation.event));
-        actions.push(UiAction::OpenWhy(violation.event));
+        actions.push(Action::ShowEvent(violation.event));
+        actions.push(Action::OpenWhy(violation.event));
     }
 }
 

@@ -1,7 +1,7 @@
 //! Offers and shows the hints about the failure of a learner's own program.
 
 use actions::InternalAction;
-use actions::{SidePanelTab, UiAction};
+use actions::{Action, SidePanelTab};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Label, ProgressBar, Ui, accesskit};
@@ -11,7 +11,7 @@ use state::State;
 use super::story::plain;
 use crate::panels::debugger::wording::short_location;
 
-pub(super) fn show_hints(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub(super) fn show_hints(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if let Some(open) = state.problem_with_own_hints() {
         crate::panels::problems::practice::show_clues(ui, &state.saved, open, &state.queued_actions);
         return ui.add_space(spacing::STANDARD_GAP);
@@ -41,7 +41,7 @@ pub(super) fn show_hints(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>
     }
 }
 
-fn show_stages(ui: &mut Ui, state: &State, hints: &Hints, stage: HintStage, actions: &mut Vec<UiAction>) {
+fn show_stages(ui: &mut Ui, state: &State, hints: &Hints, stage: HintStage, actions: &mut Vec<Action>) {
     announce(ui, plain(&hints.question));
     if stage >= HintStage::Function {
         announce(ui, plain(&hints.describe_function()));
@@ -59,7 +59,7 @@ fn show_stages(ui: &mut Ui, state: &State, hints: &Hints, stage: HintStage, acti
         if let Some(first) = hints.lines.first() {
             crate::panels::code::scroll_to_line(ui, first.line);
         }
-        actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
+        actions.push(Action::ShowTab(SidePanelTab::CodeEditor));
     }
 }
 

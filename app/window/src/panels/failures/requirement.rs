@@ -2,7 +2,7 @@
 
 use actions::text_format::bind_units;
 use actions::verdict::Verdict;
-use actions::{DebugAction, DebugCommand, Selection, UiAction};
+use actions::{Action, DebugAction, DebugCommand, Selection};
 use drawing::theme::{self, spacing};
 use drawing::widgets;
 use eframe::egui::Ui;
@@ -14,7 +14,7 @@ use super::story::plain;
 use crate::panels::debugger::{failure, origin};
 
 /// Shows the result, if the run has a requirement. Returns whether that takes the place of the run's own verdict.
-pub(in crate::panels) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) -> bool {
+pub(in crate::panels) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) -> bool {
     let Some(check) = state.requirement_check() else { return false };
     let text = bind_units(plain(&check.requirement().text).trim_end_matches('.'));
     if let Some(unmet) = state.unmet_requirement() {
@@ -33,7 +33,7 @@ pub(in crate::panels) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAc
     check.status().is_none()
 }
 
-fn show_unmet(ui: &mut Ui, state: &State, unmet: &Unmet, actions: &mut Vec<UiAction>) {
+fn show_unmet(ui: &mut Ui, state: &State, unmet: &Unmet, actions: &mut Vec<Action>) {
     let headline = state.add_actor_kinds_to_sentence(&unmet.headline);
     ui.label(theme::body_text(bind_units(&format!("{}.", capitalized(&headline)))));
     ui.add_space(spacing::TIGHT_GAP);
@@ -44,10 +44,10 @@ fn show_unmet(ui: &mut Ui, state: &State, unmet: &Unmet, actions: &mut Vec<UiAct
         let target =
             request.node.map_or_else(|| "the client sends".to_owned(), |node| format!("{node} receives"));
         if row.on_hover_text(format!("Go to where {target} this request")).clicked() {
-            actions.push(UiAction::Seek(request.moment));
+            actions.push(Action::Seek(request.moment));
             // Outside the debugger, the node's card would cover this list.
             if state.is_debugging() {
-                actions.push(UiAction::Select(request.node.map_or(Selection::None, Selection::Actor)));
+                actions.push(Action::Select(request.node.map_or(Selection::None, Selection::Actor)));
             }
         }
     }

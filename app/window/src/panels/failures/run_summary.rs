@@ -1,10 +1,10 @@
 //! The summary panel for a shared run: a headline, the steps that led to the failure, why it was possible, and an invitation to
 //! prevent it.
 
-use actions::command::Command as Key;
+use actions::command::MenuCommand;
 use actions::icon::Icon;
 use actions::verdict::Verdict;
-use actions::{RunSummaryAction, UiAction};
+use actions::{Action, RunSummaryAction};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Label, Layout, RichText, Ui};
@@ -20,7 +20,7 @@ pub fn show_run_summary_panel(
     ui: &mut Ui,
     state: &State,
     summary: &RunSummaryState,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     ui.horizontal(|ui| {
         let head = match summary.writes {
@@ -32,7 +32,7 @@ pub fn show_run_summary_panel(
         ui.label(theme::uppercase_label_text(ui, head));
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             if widgets::icon_button(ui, Icon::Close, "Close the story", "").clicked() {
-                actions.push(UiAction::Tale(RunSummaryAction::Close));
+                actions.push(Action::RunSummary(RunSummaryAction::Close));
             }
         });
     });
@@ -70,7 +70,7 @@ pub fn show_run_summary_panel(
             && (state.assignment.is_none() || summary.story().is_some())
             && Button::primary("Try it yourself").full_width().show(ui).clicked()
         {
-            actions.push(UiAction::Tale(RunSummaryAction::RewindBeforeFailureCause));
+            actions.push(Action::RunSummary(RunSummaryAction::RewindBeforeFailureCause));
         }
         if let Some(story) = state.story().filter(|_| state.program_text().is_some()) {
             crate::panels::debugger::failure::show_debug_button(ui, state);
@@ -91,20 +91,20 @@ pub fn show_run_summary_panel(
 
 /// Shows the run summary's list of what led to the failure, numbered as on the timeline. Highlights the latest entry that
 /// playback has reached. Clicking an entry seeks to it.
-fn show_steps_to_failure(ui: &mut Ui, state: &State, summary: &RunSummaryState, actions: &mut Vec<UiAction>) {
+fn show_steps_to_failure(ui: &mut Ui, state: &State, summary: &RunSummaryState, actions: &mut Vec<Action>) {
     if let Some(builder) = summary.story() {
         return story::show_steps(ui, state, builder, actions);
     }
     let chapters = &summary.generated_summary().chapters;
     let current = story::current_step(&state.playback, chapters.iter().map(|it| it.moment));
     for (index, chapter) in chapters.iter().enumerate() {
-        let row = widgets::numbered_step_row(ui, index + 1, current == Some(index), &chapter.told);
+        let row = widgets::numbered_step_row(ui, index + 1, current == Some(index), &chapter.description);
         let mut tooltip = format!("Jump to {}", chapter.moment.at);
         if let Some(command) = summary.generated_summary().command_for_step(chapter) {
             tooltip = format!("{tooltip}\nCommand: {command}");
         }
         if row.on_hover_text(tooltip).clicked() {
-            actions.push(UiAction::Seek(chapter.moment));
+            actions.push(Action::Seek(chapter.moment));
         }
     }
     ui.add_space(spacing::STANDARD_GAP);
@@ -116,7 +116,7 @@ fn show_prevent_failure_challenge(
     ui: &mut Ui,
     state: &State,
     summary: &RunSummaryState,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let playback = &state.playback;
     if summary.is_summary_of(playback.run()) {
@@ -124,7 +124,7 @@ fn show_prevent_failure_challenge(
         widgets::heading(ui, 3, theme::heading_text("Your turn: what would have prevented this?"));
         for (index, other) in summary.what_if_alternatives().into_iter().enumerate() {
             if Button::secondary(&other.words).full_width().show(ui).clicked() {
-                actions.push(UiAction::Tale(RunSummaryAction::Otherwise(index)));
+                actions.push(Action::RunSummary(RunSummaryAction::Otherwise(index)));
             }
         }
         ui.add_space(spacing::TIGHT_GAP);
@@ -147,22 +147,22 @@ fn show_prevent_failure_challenge(
     }
     ui.add_space(spacing::TIGHT_GAP);
     if Button::secondary("Undo and try something else").full_width().show(ui).clicked() {
-        actions.push(UiAction::Window(Key::Undo));
+        actions.push(Action::Menu(MenuCommand::Undo));
     }
 }
 
 /// Shows the text field in which the sender of a shared link summarises the run, and the "Copy link" button. The generated
 /// summary is the field's placeholder.
-fn show_summary_editor(ui: &mut Ui, summary: &RunSummaryState, actions: &mut Vec<UiAction>) {
+fn show_summary_editor(ui: &mut Ui, summary: &RunSummaryState, actions: &mut Vec<Action>) {
     let mut caption = summary.link_caption().to_owned();
     let found = summary.generated_summary().sentence.as_str();
     let hint = if found.is_empty() { "Writes were blocked for two seconds" } else { found };
     if widgets::text_field(ui, &mut caption, hint, "One-sentence summary of what happened").changed() {
-        actions.push(UiAction::Tale(RunSummaryAction::Say(caption)));
+        actions.push(Action::RunSummary(RunSummaryAction::Say(caption)));
     }
     ui.add_space(spacing::TIGHT_GAP);
     if Button::primary("Copy link").full_width().show(ui).clicked() {
-        actions.push(UiAction::Window(Key::CopyLink));
+        actions.push(Action::Menu(MenuCommand::CopyLink));
     }
 }
 

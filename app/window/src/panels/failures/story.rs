@@ -1,6 +1,6 @@
 //! Shows a failure's [`Story`](run::story::Story): its steps, its conclusions, and the buttons that act on it.
 
-use actions::{CodeAction, ComparisonAction, InternalAction, UiAction};
+use actions::{Action, CodeAction, ComparisonAction, InternalAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Label, Ui};
@@ -32,7 +32,7 @@ pub(super) fn current_step(playback: &Playback, moments: impl Iterator<Item = Ru
 
 /// Shows the steps, with the badges of their marks if the story has a scene, and highlights the latest that playback has reached.
 /// Clicking a step goes there, in the debugger if the nodes run a program and no scene is shown.
-pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
+pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, actions: &mut Vec<Action>) {
     let (story, playback) = (builder.story(), &state.playback);
     if !builder.is_done() {
         ui.label(theme::muted_text(ui, "Rerunning it to find the causes…"));
@@ -78,7 +78,7 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
             match story.smaller_run {
                 _ if opens_debugger => debug(step),
                 Some(_) => state.queued_actions.push(InternalAction::OpenRerun(step.moment)),
-                None => actions.push(UiAction::Seek(step.moment)),
+                None => actions.push(Action::Seek(step.moment)),
             }
         }
         if can_open && !opens_debugger && current == Some(index) {
@@ -132,12 +132,7 @@ fn describe_shortfall(outcome: &FixOutcome) -> Option<String> {
 }
 
 /// Offers to run the fix beside the failing run, once it has been checked, and guides that comparison.
-pub(super) fn show_fix_button(
-    ui: &mut Ui,
-    state: &State,
-    builder: &StoryBuilder,
-    actions: &mut Vec<UiAction>,
-) {
+pub(super) fn show_fix_button(ui: &mut Ui, state: &State, builder: &StoryBuilder, actions: &mut Vec<Action>) {
     if state.is_showing_missed_requirement() {
         return;
     }
@@ -150,8 +145,8 @@ pub(super) fn show_fix_button(
 
     if state.beside.is_none() && Button::secondary("Run the fix side by side").full_width().show(ui).clicked()
     {
-        actions.push(UiAction::Beside(ComparisonAction::Compare(variation)));
-        actions.push(UiAction::Beside(ComparisonAction::ToDifference(builder.harm().at)));
+        actions.push(Action::Comparison(ComparisonAction::Compare(variation)));
+        actions.push(Action::Comparison(ComparisonAction::ToDifference(builder.harm().at)));
     }
     let Some(comparison) = state.beside.as_ref().filter(|_| state.is_comparing_with_fix()) else { return };
     let [before, after] = comparison.run_titles();
@@ -165,16 +160,16 @@ pub(super) fn show_fix_button(
         false => ("Go to the first difference", at),
     };
     if Button::primary(label).full_width().show(ui).clicked() {
-        actions.push(UiAction::Beside(ComparisonAction::ToDifference(target)));
+        actions.push(Action::Comparison(ComparisonAction::ToDifference(target)));
     }
     if Button::secondary("Stop comparing").full_width().show(ui).clicked() {
-        actions.push(UiAction::Beside(ComparisonAction::EndComparison));
+        actions.push(Action::Comparison(ComparisonAction::EndComparison));
     }
 }
 
 /// Offers to copy the finished story.
-pub(super) fn show_copy_button(ui: &mut Ui, builder: &StoryBuilder, actions: &mut Vec<UiAction>) {
+pub(super) fn show_copy_button(ui: &mut Ui, builder: &StoryBuilder, actions: &mut Vec<Action>) {
     if builder.is_done() && Button::secondary("Copy as Markdown").full_width().show(ui).clicked() {
-        actions.push(UiAction::Copy(builder.story().to_markdown(builder.run())));
+        actions.push(Action::Copy(builder.story().to_markdown(builder.run())));
     }
 }

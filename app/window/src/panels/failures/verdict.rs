@@ -1,9 +1,9 @@
 //! The verdict panel. From top to bottom, it shows a one-sentence summary, a diagram of the smallest proof, the story of the
 //! failure, buttons and the list of guarantees.
 
-use actions::command::Command as Key;
+use actions::command::MenuCommand;
 use actions::verdict::Verdict;
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use check::names::Guarantee;
 use drawing::theme::{self, TextSize, spacing};
 use drawing::widgets::{self, Button};
@@ -23,7 +23,7 @@ use super::guarantees::{self, GuaranteeRow, clause_to_sentence};
 use super::story;
 
 /// Shows the verdict panel: the run's verdict, any counterexample and the list of guarantees.
-pub fn show_verdict_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_verdict_panel(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     show_verdict_and_counterexample(ui, state, actions);
     widgets::full_width_separator(ui);
     guarantees::show_guarantee_list(ui, &state.playback, actions);
@@ -31,7 +31,7 @@ pub fn show_verdict_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction
 
 /// Shows the run's verdict and, if there is one, the counterexample. Unlike the full verdict panel, it omits the list of
 /// guarantees.
-pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub(super) fn show_verdict_and_counterexample(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if super::requirement::show(ui, state, actions) {
         return;
     }
@@ -116,7 +116,7 @@ fn show_invariant_violation(
     state: &State,
     headline: &VerdictHeadline,
     violation: &ViolationDetails,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     widgets::verdict_heading(ui, headline.verdict, &headline.words);
     ui.add_space(spacing::TIGHT_GAP);
@@ -125,11 +125,11 @@ fn show_invariant_violation(
     ui.add_space(spacing::STANDARD_GAP);
     show_story(ui, state, &sentence, actions);
     if primary_button_unless_in_lesson(state, "Go to the violation").full_width().show(ui).clicked() {
-        actions.push(UiAction::ShowEvent(violation.violating_event));
-        actions.push(UiAction::OpenWhy(violation.violating_event));
+        actions.push(Action::ShowEvent(violation.violating_event));
+        actions.push(Action::OpenWhy(violation.violating_event));
     }
     if Button::secondary("Copy link to this failure").full_width().show(ui).clicked() {
-        actions.push(UiAction::Window(Key::CopyLink));
+        actions.push(Action::Menu(MenuCommand::CopyLink));
     }
     super::failure_forecast::show_failure_inevitability_analysis(ui, state, actions);
 }
@@ -217,7 +217,7 @@ fn show_consistency_violation(
     state: &State,
     headline: &VerdictHeadline,
     violated_at: RunPosition,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     widgets::verdict_heading(ui, headline.verdict, &headline.words);
     ui.add_space(spacing::TIGHT_GAP);
@@ -236,21 +236,21 @@ fn show_consistency_violation(
     ui.add_space(spacing::STANDARD_GAP);
     show_story(ui, state, state.playback.counterexample().map_or("", |evidence| &evidence.headline), actions);
     if primary_button_unless_in_lesson(state, "Go to the violation").full_width().show(ui).clicked() {
-        actions.push(UiAction::Seek(violated_at));
+        actions.push(Action::Seek(violated_at));
     }
     if Button::secondary("Copy link to this failure").full_width().show(ui).clicked() {
-        actions.push(UiAction::Window(Key::CopyLink));
+        actions.push(Action::Menu(MenuCommand::CopyLink));
     }
     super::failure_forecast::show_failure_inevitability_analysis(ui, state, actions);
     if Button::secondary("Rewind to before the failure").full_width().show(ui).clicked() {
         let story = state.story().map(|builder| builder.story()).filter(|story| story.smaller_run.is_none());
         let first = story.and_then(|story| story.steps.first()).map_or(0, |step| step.at.0);
-        actions.push(UiAction::Seek(RunPosition::end_of(sim::Time(first.saturating_sub(1)))));
+        actions.push(Action::Seek(RunPosition::end_of(sim::Time(first.saturating_sub(1)))));
     }
 }
 
 /// Shows the story of the run's failure, if it has one, without its headline if that would repeat the sentence `above`.
-pub(super) fn show_story(ui: &mut Ui, state: &State, above: &str, actions: &mut Vec<UiAction>) {
+pub(super) fn show_story(ui: &mut Ui, state: &State, above: &str, actions: &mut Vec<Action>) {
     let Some(builder) = state.story() else { return };
     let is_ahead = state.playback.shown_moment().at < builder.harm().at;
     ui.label(theme::heading_text(if is_ahead { "How this run will fail" } else { "How did this happen?" }));
@@ -262,7 +262,7 @@ pub(in crate::panels) fn show_story_without_heading(
     ui: &mut Ui,
     state: &State,
     above: &str,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let Some(builder) = state.story() else { return };
     let show_trail_starts = |ui: &mut Ui| {
@@ -292,7 +292,7 @@ fn show_counterexample(
     ui: &mut Ui,
     playback: &Playback,
     evidence: &Counterexample,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let proof = &evidence.proof;
     theme::verdict_frame(ui, Verdict::Violated).inner_margin(Margin::symmetric(8, 12)).show(ui, |ui| {
@@ -317,8 +317,8 @@ fn show_counterexample(
                 )
                 .clicked()
                 {
-                    actions.push(UiAction::Select(Selection::Operation(operation.operation)));
-                    actions.push(UiAction::Seek(RunPosition::end_of(
+                    actions.push(Action::Select(Selection::Operation(operation.operation)));
+                    actions.push(Action::Seek(RunPosition::end_of(
                         operation.answered.unwrap_or(operation.invoked),
                     )));
                 }
@@ -357,7 +357,7 @@ fn show_counterexample_operation_box(
     let spoken = format!("{} {}", operation.client, operation.label);
     response.widget_info(|| eframe::egui::WidgetInfo::labeled(eframe::egui::Role::Button, true, &spoken));
     let line = Stroke::new(spacing::LINE_WIDTH, palette.broken);
-    ui.painter().rect(rect, CornerRadius::same(4), palette.broken_ground, line, StrokeKind::Inside);
+    ui.painter().rect(rect, CornerRadius::same(4), palette.broken_background, line, StrokeKind::Inside);
     ui.painter().galley(
         pos2(rect.left() + 5.0, rect.center().y - galley.size().y / 2.0),
         galley,
@@ -399,7 +399,7 @@ pub(in crate::panels) fn outcome_text(outcome: OperationOutcome) -> &'static str
 }
 
 /// Shows the details of the selected operation.
-pub fn show_operation_details(ui: &mut Ui, state: &State, id: OperationId, actions: &mut Vec<UiAction>) {
+pub fn show_operation_details(ui: &mut Ui, state: &State, id: OperationId, actions: &mut Vec<Action>) {
     let Some(operation) = state.playback.timeline().operations.iter().find(|operation| operation.id == id)
     else {
         ui.label(theme::muted_text(ui, "This operation does not occur on this branch."));
@@ -425,13 +425,13 @@ pub fn show_operation_details(ui: &mut Ui, state: &State, id: OperationId, actio
     Frame::new().show(ui, |ui| {
         widgets::key_value_row(ui, "outcome", outcome_text(operation.outcome));
         if widgets::key_value_row(ui, "invoked", &operation.invoked.to_string()).clicked() {
-            actions.push(UiAction::ShowEvent(operation.invoked_by));
+            actions.push(Action::ShowEvent(operation.invoked_by));
         }
         if let (Some(at), Some(event)) = (operation.completed, operation.completed_by)
             && widgets::key_value_row(ui, "completed", &at.to_string()).clicked()
         {
-            actions.push(UiAction::ShowEvent(event));
-            actions.push(UiAction::OpenWhy(event));
+            actions.push(Action::ShowEvent(event));
+            actions.push(Action::OpenWhy(event));
         }
     });
 }

@@ -1,10 +1,10 @@
 //! The "Break something" panel. It offers ready-made bugs and a search for a run that violates a guarantee, with the search's
 //! target, progress and result.
 
-use actions::command::Command as Key;
+use actions::command::MenuCommand;
 use actions::text_format::format_count_with_noun;
 use actions::verdict::Verdict;
-use actions::{InternalAction, RunEdit, SidePanelTab, UiAction};
+use actions::{Action, InternalAction, RunEdit, SidePanelTab};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{CollapsingHeader, ProgressBar, Ui};
@@ -26,7 +26,7 @@ use crate::panels::workbench::settings;
 
 /// Shows the "Break something" panel. It offers ready-made demonstrations of the lab's planted bugs and a form that starts a
 /// search for a violation. It also shows the search's progress or result.
-pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let search = state.search.latest_search().filter(|search| is_search_of_open_lab(&state.playback, search));
     let is_challenge = state.is_program_challenge();
     let title = if is_challenge { "Test your program" } else { "Break something" };
@@ -75,7 +75,7 @@ fn run_with_current_settings(playback: &Playback) -> Run {
 }
 
 /// Shows a card for each planted bug that the lab has a ready-made demonstration of, with a hint on how to trigger the bug.
-fn show_pothole_demo_cards(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+fn show_pothole_demo_cards(ui: &mut Ui, playback: &Playback, actions: &mut Vec<Action>) {
     let ready = pothole_demos::demos_for_lab(playback.lab());
     if !crate::panels::loading::check_downloaded_or_show_status(ui, "the ready-made bugs") || ready.is_empty()
     {
@@ -104,7 +104,7 @@ fn show_plant_bug_button(
     ui: &mut Ui,
     playback: &Playback,
     (demo_index, bug): (usize, &InjectedBugDemo),
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let run = playback.run();
     let name = |what: &str| format!("{what}: {}", bug.pothole.title);
@@ -113,7 +113,7 @@ fn show_plant_bug_button(
         let button = Button::secondary(if again { "Start over" } else { "Plant this bug" }).show(ui);
         ui.ctx().accesskit_node_builder(button.id, |node| node.set_label(name("Plant this bug")));
         if button.clicked() {
-            actions.push(UiAction::Search(actions::ViolationSearchAction::Ready(demo_index)));
+            actions.push(Action::Search(actions::ViolationSearchAction::Ready(demo_index)));
         }
         return;
     }
@@ -124,8 +124,8 @@ fn show_plant_bug_button(
     let button = Button::primary("Do it for me").show(ui);
     ui.ctx().accesskit_node_builder(button.id, |node| node.set_label(name("Do it for me")));
     if button.clicked() {
-        actions.extend(bug.does.iter().cloned().map(UiAction::Do));
-        actions.push(UiAction::Window(Key::Play));
+        actions.extend(bug.does.iter().cloned().map(Action::Do));
+        actions.push(Action::Menu(MenuCommand::Play));
     }
 }
 
@@ -140,7 +140,7 @@ fn goal_title_and_definition(lab: &'static dyn Lab, goal: SearchGoal) -> (String
 
 /// Shows the button that starts a search, and the search's options behind a disclosure. After a search that found nothing, it also
 /// suggests potholes.
-fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mut Vec<UiAction>) {
+fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mut Vec<Action>) {
     let run = run_with_current_settings(&state.playback);
     let chosen = state.search.selected_goal(state.lab());
     let has_passed = state
@@ -159,14 +159,14 @@ fn show_search_form(ui: &mut Ui, state: &State, is_searching: bool, actions: &mu
         (false, false) => Button::primary("Break it for me"),
     };
     if !is_searching && button.full_width().show(ui).clicked() {
-        actions.push(UiAction::Search(actions::ViolationSearchAction::StartSearch));
+        actions.push(Action::Search(actions::ViolationSearchAction::StartSearch));
     }
     CollapsingHeader::new(theme::secondary_text(ui, "Search options"))
         .show(ui, |ui| show_search_options(ui, state, &run, actions));
 }
 
 /// Shows the choice of the guarantee that the search tries to violate. Changes also apply to a search that is already running.
-fn show_search_options(ui: &mut Ui, state: &State, run: &Run, actions: &mut Vec<UiAction>) {
+fn show_search_options(ui: &mut Ui, state: &State, run: &Run, actions: &mut Vec<Action>) {
     let (chosen_title, _) = goal_title_and_definition(state.lab(), state.search.selected_goal(state.lab()));
     let text = "The search tries different sizes, requests and faults until a guarantee is violated. Choose the guarantee to \
          target.";
@@ -182,14 +182,14 @@ fn show_search_options(ui: &mut Ui, state: &State, run: &Run, actions: &mut Vec<
         listed.push(title);
         let row = if doc.is_empty() { row } else { row.on_hover_text(doc) };
         if row.clicked() {
-            actions.push(UiAction::Search(actions::ViolationSearchAction::Choose(goal)));
+            actions.push(Action::Search(actions::ViolationSearchAction::Choose(goal)));
         }
     }
     if !run.commands.is_empty() {
         ui.add_space(spacing::TIGHT_GAP);
         let words = "Keep the commands already in this run";
         if widgets::checkbox_row(ui, state.search.includes_open_run_commands(), words).clicked() {
-            actions.push(UiAction::Search(actions::ViolationSearchAction::Keep(
+            actions.push(Action::Search(actions::ViolationSearchAction::Keep(
                 !state.search.includes_open_run_commands(),
             )));
         }
@@ -202,7 +202,7 @@ fn show_pothole_suggestions(
     ui: &mut Ui,
     state: &State,
     (run, goal): (&Run, SearchGoal),
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let known: Vec<&Pothole> =
         failure_search::relevant_potholes::potholes_able_to_violate(run, goal).collect();
@@ -220,8 +220,8 @@ fn show_pothole_suggestions(
             .on_hover_text(describe_broken_guarantees(state.lab(), pothole))
             .clicked()
         {
-            actions.extend(settings::edit_to_toggle_pothole(state, pothole.set).map(UiAction::Edit));
-            actions.push(UiAction::Search(actions::ViolationSearchAction::StartSearch));
+            actions.extend(settings::edit_to_toggle_pothole(state, pothole.set).map(Action::Edit));
+            actions.push(Action::Search(actions::ViolationSearchAction::StartSearch));
         }
     }
     ui.add_space(spacing::STANDARD_GAP);
@@ -236,7 +236,7 @@ fn search_goal_text(search: &ViolationSearch) -> String {
 }
 
 /// Shows the progress of a search that has found nothing yet.
-fn show_search_progress(ui: &mut Ui, state: &State, search: &ViolationSearch, actions: &mut Vec<UiAction>) {
+fn show_search_progress(ui: &mut Ui, state: &State, search: &ViolationSearch, actions: &mut Vec<Action>) {
     let is_outdated = show_if_out_of_date(ui, state, search, actions);
     if !search.is_test() {
         ui.label(theme::heading_text(format!("Trying to violate {}", search_goal_text(search))));
@@ -266,7 +266,7 @@ fn show_search_progress(ui: &mut Ui, state: &State, search: &ViolationSearch, ac
     ui.label(theme::secondary_text(ui, note));
     ui.add_space(spacing::STANDARD_GAP);
     if Button::secondary("Stop").full_width().show(ui).clicked() {
-        actions.push(UiAction::Search(actions::ViolationSearchAction::StopSearch));
+        actions.push(Action::Search(actions::ViolationSearchAction::StopSearch));
     }
 }
 
@@ -295,12 +295,12 @@ fn show_if_out_of_date(
     ui: &mut Ui,
     state: &State,
     search: &ViolationSearch,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) -> bool {
     match search.program().and_then(|text| state.tested_program(text)) {
         Some(tested) if !tested.is_current => {
             if tested_program::show_out_of_date(ui, state, tested, "Test this version") {
-                actions.push(UiAction::Search(actions::ViolationSearchAction::StartSearch));
+                actions.push(Action::Search(actions::ViolationSearchAction::StartSearch));
             }
         }
         _ if state.has_task_changed_since(search) => {
@@ -313,7 +313,7 @@ fn show_if_out_of_date(
     true
 }
 
-fn show_search_result(ui: &mut Ui, state: &State, search: &ViolationSearch, actions: &mut Vec<UiAction>) {
+fn show_search_result(ui: &mut Ui, state: &State, search: &ViolationSearch, actions: &mut Vec<Action>) {
     let is_outdated = show_if_out_of_date(ui, state, search, actions);
     match search.shown_failure(state.playback.run()) {
         // An old failure is still worth replaying, whereas an old pass says nothing.
@@ -329,13 +329,13 @@ fn show_shrinking(
     state: &State,
     search: &ViolationSearch,
     shown: &Run,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     if search.is_running() {
         let text = ui.label(theme::secondary_text(ui, "Shrinking this failure to the fewest commands …"));
         ui.ctx().accesskit_node_builder(text.id, |node| node.set_live(eframe::egui::accesskit::Live::Polite));
         if Button::secondary("Stop").full_width().show(ui).clicked() {
-            actions.push(UiAction::Search(actions::ViolationSearchAction::StopSearch));
+            actions.push(Action::Search(actions::ViolationSearchAction::StopSearch));
         }
     } else if search.smallest_failing_run().is_some_and(|(smallest, ..)| smallest != shown) {
         ui.label(theme::secondary_text(ui, "Shrinking has found a simpler failing run."));
@@ -350,7 +350,7 @@ fn show_failing_run(
     state: &State,
     search: &ViolationSearch,
     (run, violation, shrink_stats): (&Run, &FoundViolation, ShrinkStats),
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     show_violation(ui, run.lab(), violation);
     if !search.is_test() {
@@ -376,13 +376,13 @@ fn show_failing_run(
     if state.program_text().is_some()
         && Button::secondary("Edit your program").full_width().show(ui).clicked()
     {
-        actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
+        actions.push(Action::ShowTab(SidePanelTab::CodeEditor));
     }
     if here && Button::primary("Replay the failure").full_width().show(ui).clicked() {
-        actions.push(UiAction::Search(actions::ViolationSearchAction::PlayFoundRun));
+        actions.push(Action::Search(actions::ViolationSearchAction::PlayFoundRun));
     }
     if !here && Button::primary("Show the failure").full_width().show(ui).clicked() {
-        actions.push(UiAction::Search(actions::ViolationSearchAction::OpenFoundRun));
+        actions.push(Action::Search(actions::ViolationSearchAction::OpenFoundRun));
     }
     // Until it has been shrunk, a run may have hundreds of commands.
     if search.is_running() {
@@ -419,8 +419,8 @@ fn show_failing_run(
         )
         .clicked()
         {
-            actions.push(UiAction::Search(actions::ViolationSearchAction::OpenFoundRun));
-            actions.push(UiAction::Seek(timed.at));
+            actions.push(Action::Search(actions::ViolationSearchAction::OpenFoundRun));
+            actions.push(Action::Seek(timed.at));
         }
         widgets::indented_label(
             ui,
@@ -430,17 +430,17 @@ fn show_failing_run(
     }
     let violated = format!("“{}” is violated", goal_title_and_definition(run.lab(), violation.goal).0);
     if widgets::timed_event_row(ui, &violation.at.to_string(), &violated).clicked() {
-        actions.push(UiAction::Search(actions::ViolationSearchAction::OpenFoundRun));
-        actions.push(UiAction::Seek(RunPosition::end_of(violation.at)));
+        actions.push(Action::Search(actions::ViolationSearchAction::OpenFoundRun));
+        actions.push(Action::Seek(RunPosition::end_of(violation.at)));
     }
     ui.add_space(spacing::STANDARD_GAP);
     if here && Button::secondary("Copy link to this failure").full_width().show(ui).clicked() {
-        actions.push(UiAction::Window(Key::CopyLink));
+        actions.push(Action::Menu(MenuCommand::CopyLink));
     }
     if let Some(back) = branch_index_before_search(&state.playback).filter(|_| here)
         && Button::secondary("Back to my previous run").full_width().show(ui).clicked()
     {
-        actions.push(UiAction::Edit(RunEdit::Branch(back)));
+        actions.push(Action::Edit(RunEdit::Branch(back)));
     }
     let stopped = if search.was_stopped() {
         " before you stopped the search, so a shorter failure may exist"
@@ -469,14 +469,14 @@ fn describe_settings(run: &Run) -> String {
 }
 
 /// Says that a search's runs have had no requests, and offers to turn on the background load if it is off.
-fn show_missing_requests(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec<UiAction>) {
+fn show_missing_requests(ui: &mut Ui, search: &ViolationSearch, actions: &mut Vec<Action>) {
     let parameters = &search.base_run().parameters;
     let changed = parameters.non_default_assignments();
     let silencing =
         search.lab().quiet().iter().filter(|setting| changed.iter().any(|changed| changed == *setting));
     let resets = Vec::from_iter(silencing.filter_map(|setting| {
         let (_, spec) = parameters.find(setting.split_once('=')?.0).ok()?;
-        Some(UiAction::Edit(RunEdit::Parameter(format!("{}={}", spec.id, spec.format_value(spec.default)))))
+        Some(Action::Edit(RunEdit::Parameter(format!("{}={}", spec.id, spec.format_value(spec.default)))))
     }));
 
     let advice =
@@ -488,16 +488,11 @@ fn show_missing_requests(ui: &mut Ui, search: &ViolationSearch, actions: &mut Ve
         && Button::primary("Turn on the load and search again").full_width().show(ui).clicked()
     {
         actions.extend(resets);
-        actions.push(UiAction::Search(actions::ViolationSearchAction::StartSearch));
+        actions.push(Action::Search(actions::ViolationSearchAction::StartSearch));
     }
 }
 
-fn show_no_violation_found(
-    ui: &mut Ui,
-    state: &State,
-    search: &ViolationSearch,
-    actions: &mut Vec<UiAction>,
-) {
+fn show_no_violation_found(ui: &mut Ui, state: &State, search: &ViolationSearch, actions: &mut Vec<Action>) {
     let progress = search.describe_progress();
     let (verdict, heading, text) = match (search.is_test(), search.outcome()) {
         (true, Some(TestOutcome::Passed)) => (

@@ -105,7 +105,7 @@ impl<'a> Figure<'a> {
         if let Some(operation) = active.map(|index| self.operation(index)) {
             let first = geometry.at(operation.start as f32, 0) - geometry.across() * geometry.pitch / 2.0;
             let band = Rect::from_two_pos(first, geometry.on_axis(operation.end as f32));
-            ui.painter().rect_filled(band, 0.0, palette.act.gamma_multiply(0.08));
+            ui.painter().rect_filled(band, 0.0, palette.accent.gamma_multiply(0.08));
         }
 
         let Proof::Points(points) = self.editor.proof() else { return };
@@ -216,7 +216,7 @@ impl<'a> Figure<'a> {
 
         if editor.setup.freedom.times && rect.height() >= MIN_HEIGHT_FOR_GRIPS {
             let reach = geometry.along() * (rect.size().dot(geometry.along()) / 2.0 - 5.0);
-            let stroke = Stroke::new(2.0, if is_active { palette.act } else { palette.link });
+            let stroke = Stroke::new(2.0, if is_active { palette.accent } else { palette.link });
             for grip in [rect.center() - reach, rect.center() + reach] {
                 ui.painter()
                     .line_segment([grip - geometry.across() * 8.0, grip + geometry.across() * 8.0], stroke);
@@ -245,7 +245,7 @@ impl<'a> Figure<'a> {
         let centre = rect.center() + vec2(if has_chevron { -chevron / 2.0 } else { 0.0 }, spread);
         if has_chevron {
             let beside = centre + vec2((value.size().x + chevron) / 2.0 + 2.0, 1.0);
-            icons::paint_icon(ui.painter(), Icon::ChevronDown, beside, chevron, palette.act);
+            icons::paint_icon(ui.painter(), Icon::ChevronDown, beside, chevron, palette.accent);
         }
         ui.painter().galley(centre - value.size() / 2.0, value, colour);
     }

@@ -66,7 +66,7 @@ impl Lanes<'_> {
             widgets::set_accessible_name(ui, &button, Role::Button, &format!("Client {name}"));
             widgets::paint_focus_ring(ui, &button, rect.shrink(6.0), spacing::CONTROL_CORNER_RADIUS);
             controls::show_client_menu(&button, self.editor, client, self.queue);
-            colour = palette.act;
+            colour = palette.accent;
         }
         let font = theme::text_font(TextSize::Subtitle, FontWeight::Semibold);
         ui.painter().text(rect.center(), Align2::CENTER_CENTER, name, font, colour);

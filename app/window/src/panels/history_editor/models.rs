@@ -97,9 +97,9 @@ fn show_label(ui: &Ui, editor: &HistoryEditor, model: Model, rect: Rect) -> bool
     let pill = rect.shrink(PADDING);
     let radius = spacing::CONTROL_CORNER_RADIUS;
     if is_chosen {
-        ui.painter().rect(pill, radius, palette.panel, Stroke::new(2.0, palette.act), StrokeKind::Inside);
+        ui.painter().rect(pill, radius, palette.panel, Stroke::new(2.0, palette.accent), StrokeKind::Inside);
     } else if response.hovered() {
-        ui.painter().rect_filled(pill, radius, palette.act.gamma_multiply(0.12));
+        ui.painter().rect_filled(pill, radius, palette.accent.gamma_multiply(0.12));
     }
     widgets::paint_focus_ring(ui, &response, pill, radius);
 

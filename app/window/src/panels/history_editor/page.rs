@@ -1,7 +1,7 @@
 //! The bar above the history editor on its own page.
 
 use actions::icon::Icon;
-use actions::{ActionQueue, HistoryEditorAction, UiAction};
+use actions::{Action, ActionQueue, HistoryEditorAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Layout, Popup, Ui};
@@ -10,7 +10,7 @@ use state::history_editor::examples::EXAMPLES;
 
 use crate::panels::top_bar;
 
-pub(crate) fn show_bar(ui: &mut Ui, is_phone: bool, queue: &ActionQueue, actions: &mut Vec<UiAction>) {
+pub(crate) fn show_bar(ui: &mut Ui, is_phone: bool, queue: &ActionQueue, actions: &mut Vec<Action>) {
     top_bar::page_bar(ui, is_phone).show(ui, |ui| {
         ui.horizontal_centered(|ui| {
             if is_phone {
@@ -22,7 +22,7 @@ pub(crate) fn show_bar(ui: &mut Ui, is_phone: bool, queue: &ActionQueue, actions
 
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 if widgets::icon_button(ui, Icon::Close, "Close the history editor", "").clicked() {
-                    actions.push(UiAction::Open(None));
+                    actions.push(Action::Open(None));
                 }
                 let share = if is_phone {
                     widgets::icon_button(ui, Icon::Link, "Share", "")

@@ -163,7 +163,7 @@ fn paint_button(ui: &mut Ui, offer: &Offer, caption: &str, icon: Option<Icon>) -
     let palette = theme::palette(ui);
     let (ink, fill, outline) = match offer.availability {
         Availability::Ready => (palette.text, palette.raised, palette.faint),
-        Availability::InEffect => (palette.on_act, palette.act, palette.act),
+        Availability::InEffect => (palette.on_accent, palette.accent, palette.accent),
         Availability::Blocked(_) => (palette.faint, palette.panel, palette.hairline),
     };
 

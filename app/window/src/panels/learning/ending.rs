@@ -1,7 +1,7 @@
 //! The end of a lesson: its recap, its sources and where to go next.
 
-use actions::command::Command;
-use actions::{LessonAction, SidePanelTab, UiAction};
+use actions::command::MenuCommand;
+use actions::{Action, LessonAction, SidePanelTab};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::Ui;
@@ -14,12 +14,7 @@ use state::storage::saved_state::SavedState;
 use super::recap;
 
 /// Shows what follows a lesson's takeaway: the recap of its terms, the source that it cites and links to related material.
-pub(super) fn show(
-    ui: &mut Ui,
-    saved: &SavedState,
-    active_lesson: &ActiveLesson,
-    actions: &mut Vec<UiAction>,
-) {
+pub(super) fn show(ui: &mut Ui, saved: &SavedState, active_lesson: &ActiveLesson, actions: &mut Vec<Action>) {
     let lesson = active_lesson.lesson();
     recap::show_lesson_recap(ui, lesson, actions);
     recap::show_sources(ui, &lesson.source);
@@ -31,7 +26,7 @@ pub(super) fn show(
     routes.extend(short_routes());
     crate::panels::problems::practice::show_next_stops(ui, routes, &lesson.title, actions);
     // Leave out the next lesson, which already has the primary button.
-    let next = active_lesson.main(saved).map(|main| UiAction::Lesson(main.ask));
+    let next = active_lesson.main(saved).map(|main| Action::Lesson(main.ask));
     let links = lesson.next.iter().filter_map(|place| link_for_suggested_next_activity(place, &lesson.id));
     let links: Vec<_> = links.filter(|(_, action)| Some(action) != next.as_ref()).collect();
     if !links.is_empty() {
@@ -44,10 +39,10 @@ pub(super) fn show(
         ui.add_space(spacing::STANDARD_GAP);
     }
     if Button::secondary("Break it yourself").full_width().show(ui).clicked() {
-        actions.push(UiAction::Lesson(LessonAction::CloseLesson));
-        actions.push(UiAction::ShowTab(SidePanelTab::ViolationSearch));
+        actions.push(Action::Lesson(LessonAction::CloseLesson));
+        actions.push(Action::ShowTab(SidePanelTab::ViolationSearch));
         // Resume playback so that the effects of the learner's faults are visible.
-        actions.push(UiAction::Window(Command::Play));
+        actions.push(Action::Menu(MenuCommand::Play));
     }
     if lesson.steps.iter().any(lessons::LessonStep::is_programming_exercise)
         && Button::secondary("More programming lessons").full_width().show(ui).clicked()
@@ -55,23 +50,23 @@ pub(super) fn show(
         actions.push(Page::Practice(PracticeSection::ProgrammingLessons).open_action());
     }
     if Button::secondary("Copy link").full_width().show(ui).clicked() {
-        actions.push(UiAction::Window(Command::CopyLink));
+        actions.push(Action::Menu(MenuCommand::CopyLink));
     }
 }
 
 /// Resolves an entry of a lesson's `next` list to a link label and the action that the link performs. The entry is a lesson ID,
 /// `failure <alias>` for an item in the failure gallery, or a lab ID followed by `name=value` settings. Returns `None` if it
 /// matches nothing. The ID of the open lesson, `own_id`, stands for the lab of the same name.
-fn link_for_suggested_next_activity(entry: &str, own_id: &str) -> Option<(String, UiAction)> {
+fn link_for_suggested_next_activity(entry: &str, own_id: &str) -> Option<(String, Action)> {
     if let Some(asked) = entry.strip_prefix("failure ") {
         let failure =
             gallery::all_gallery_failures().find(|one| one.also.split(", ").any(|name| name == asked))?;
         // A failure's title ends with the name of the affected system.
         let whom = failure.title.rsplit(": ").next()?;
-        return Some((whom.to_owned(), UiAction::PlayFailure(failure.title)));
+        return Some((whom.to_owned(), Action::PlayFailure(failure.title)));
     }
     if let Some(lesson) = lessons::find(entry).filter(|_| entry != own_id) {
-        return Some((lesson.title.clone(), UiAction::Lesson(LessonAction::Begin(lesson.id.clone()))));
+        return Some((lesson.title.clone(), Action::Lesson(LessonAction::Begin(lesson.id.clone()))));
     }
     let mut words = entry.split_whitespace();
     let lab = catalog::lab(words.next()?)?;
@@ -95,6 +90,6 @@ fn link_for_suggested_next_activity(entry: &str, own_id: &str) -> Option<(String
     let about = if set.is_empty() { lab.about().subtitle.to_owned() } else { set.join(", ") };
     Some((
         format!("{} · {about}", lab.about().title),
-        UiAction::OpenText(run.to_text(Some(sim::RunPosition::START), None)),
+        Action::OpenText(run.to_text(Some(sim::RunPosition::START), None)),
     ))
 }

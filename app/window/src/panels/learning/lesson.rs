@@ -2,10 +2,10 @@
 //!
 //! Each step has one primary action at a time, whose button stays in view however long the text is.
 
-use actions::command::Command;
+use actions::command::MenuCommand;
 use actions::icon::Icon;
 use actions::text_format::format_count_with_noun;
-use actions::{LessonAction, RunEdit, UiAction};
+use actions::{Action, LessonAction, RunEdit};
 use drawing::icons;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::{self, Button};
@@ -43,7 +43,7 @@ pub fn show_lesson_panel(
     ui: &mut Ui,
     state: &State,
     active_lesson: &ActiveLesson,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     review::show_way_back(ui, state);
     if let Some(reading) = &active_lesson.reading {
@@ -73,7 +73,7 @@ pub fn show_lesson_in_bottom_sheet(
     ui: &mut Ui,
     state: &State,
     active_lesson: &ActiveLesson,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     review::show_way_back(ui, state);
     if let Some(reading) = &active_lesson.reading {
@@ -187,7 +187,7 @@ impl<'a> LessonStepRenderer<'a> {
         is_between_steps && !self.is_compact && !self.state.is_beginner_mode()
     }
 
-    fn show(&mut self, ui: &mut Ui, available_height: f32, shows_header: bool, actions: &mut Vec<UiAction>) {
+    fn show(&mut self, ui: &mut Ui, available_height: f32, shows_header: bool, actions: &mut Vec<Action>) {
         let active_lesson = self.active_lesson;
         // Only a column, which has the header, has the exercise beside it.
         self.includes_exercise = !shows_header;
@@ -224,7 +224,7 @@ impl<'a> LessonStepRenderer<'a> {
                 if active_lesson.step_index() > 0
                     && widgets::icon_button(ui, Icon::ChevronLeft, "Back", "").clicked()
                 {
-                    actions.push(UiAction::Lesson(LessonAction::PreviousStep));
+                    actions.push(Action::Lesson(LessonAction::PreviousStep));
                 }
                 ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                     show_skip_button(ui, active_lesson, actions);
@@ -239,10 +239,10 @@ impl<'a> LessonStepRenderer<'a> {
     }
 
     /// Shows the buttons Leave, Back, Skip and Continue. Skip is not in Continue's place, where a double click would hit both.
-    fn show_footer(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_footer(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         ui.horizontal(|ui| {
             if widgets::icon_button(ui, Icon::Close, "Leave the lesson", "").clicked() {
-                actions.push(UiAction::Lesson(LessonAction::CloseLesson));
+                actions.push(Action::Lesson(LessonAction::CloseLesson));
             }
             show_back_button(ui, self.active_lesson, actions);
             show_skip_button(ui, self.active_lesson, actions);
@@ -255,7 +255,7 @@ impl<'a> LessonStepRenderer<'a> {
         });
     }
 
-    fn show_header(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_header(&self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let (lesson, active_lesson) = (self.active_lesson.lesson(), self.active_lesson);
         if !self.is_compact {
             let place = learning_path_position_text(active_lesson);
@@ -273,7 +273,7 @@ impl<'a> LessonStepRenderer<'a> {
         });
     }
 
-    fn show_step_text(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_step_text(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let Self { state, active_lesson, is_compact, .. } = *self;
         if recap::is_learning_path_summary_shown(ui, active_lesson) {
             // A learner who returns to a finished review sees their last score.
@@ -386,7 +386,7 @@ impl<'a> LessonStepRenderer<'a> {
         passage: Passage,
         spans: &[RenderedProseSpan],
         style: ProseStyle,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let phrases = self.marked_phrases.iter().filter(|phrase| phrase.passage == passage);
         let links = phrases.map(|MarkedPhrase { spans, mark, .. }| Link {
@@ -396,7 +396,7 @@ impl<'a> LessonStepRenderer<'a> {
         });
         let mut links: Vec<Link<'_>> = links.collect();
         links.order_by(|link| link.spans.start);
-        actions.extend(prose::show_linked_paragraph(ui, spans, &links, style).map(UiAction::Seek));
+        actions.extend(prose::show_linked_paragraph(ui, spans, &links, style).map(Action::Seek));
 
         self.announcement.add(Part::Text(passage), prose::plain_text(ui, spans));
         // A mark's target can still change while the run plays.
@@ -409,7 +409,7 @@ impl<'a> LessonStepRenderer<'a> {
         }
     }
 
-    fn show_prediction_question(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_prediction_question(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let Self { active_lesson, is_compact, style, .. } = *self;
         let Some(prediction) = &active_lesson.current_step().predict else { return };
         self.announcement.add(Part::Question, &prediction.question);
@@ -440,7 +440,7 @@ impl<'a> LessonStepRenderer<'a> {
                 self.announcement.add(Part::Choice(at), format!("You chose “{text}”"));
             }
             if row.clicked() {
-                actions.push(UiAction::Lesson(LessonAction::Choose(at)));
+                actions.push(Action::Lesson(LessonAction::Choose(at)));
                 // After a choice made with the keyboard, move the focus to the primary button.
                 request_focus_after_keyboard_press(ui, &row);
             }
@@ -453,7 +453,7 @@ impl<'a> LessonStepRenderer<'a> {
         }
     }
 
-    fn show_task_and_hints(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_task_and_hints(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let active_lesson = self.active_lesson;
         if let Some(told) = format_learner_prediction(active_lesson) {
             ui.label(self.style.text(ui, &told, FontWeight::Medium));
@@ -510,7 +510,7 @@ impl<'a> LessonStepRenderer<'a> {
                 }
                 HintKind::OfferSolution => {
                     if Button::secondary("Do it for me").show(ui).clicked() {
-                        actions.push(UiAction::Lesson(LessonAction::PerformStepAutomatically));
+                        actions.push(Action::Lesson(LessonAction::PerformStepAutomatically));
                     }
                 }
             }
@@ -540,7 +540,7 @@ impl<'a> LessonStepRenderer<'a> {
             && has_begun
             && widgets::text_link(ui, "Restart this step").on_hover_text(tip).clicked()
         {
-            actions.push(UiAction::Lesson(LessonAction::RestartStep));
+            actions.push(Action::Lesson(LessonAction::RestartStep));
         }
         // Specifications are long, so they come last and leave the hints in view.
         for (title, items) in lists {
@@ -564,11 +564,11 @@ impl<'a> LessonStepRenderer<'a> {
 
     /// Shows links that load another program in a programming lesson: the learner's program from the previous stage, the lesson's
     /// starter program, or an earlier draft. On a step that supplies a starter program, may also say which program is in use.
-    fn show_saved_program_links(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_saved_program_links(&self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let Self { state, active_lesson, .. } = *self;
         let mut offer = |ui: &mut Ui, label: &str, program: &str| {
             if state.program_text() != Some(program) && widgets::wrapped_link(ui, label).clicked() {
-                actions.push(UiAction::Edit(RunEdit::Code(program.to_owned())));
+                actions.push(Action::Edit(RunEdit::Code(program.to_owned())));
             }
         };
         if active_lesson.current_step().step_supplying_starting_program(active_lesson.lesson()).is_some() {
@@ -595,7 +595,7 @@ impl<'a> LessonStepRenderer<'a> {
         }
     }
 
-    fn show_step_outcome(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_step_outcome(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let Self { state, active_lesson, .. } = *self;
         // A link to a finished step skips it too.
         let is_done_before = state.saved.is_step_done(active_lesson.lesson(), active_lesson.step_index());
@@ -638,7 +638,7 @@ impl<'a> LessonStepRenderer<'a> {
         self.show_end_if_finished(ui, actions);
     }
 
-    fn show_end_if_finished(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_end_if_finished(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let Self { state, active_lesson, .. } = *self;
         if active_lesson.session().is_finished() && !active_lesson.lesson().is_review_lesson() {
             self.show_takeaway(ui, actions);
@@ -647,7 +647,7 @@ impl<'a> LessonStepRenderer<'a> {
     }
 
     /// Shows whether the learner's answer was correct, and the reply to it.
-    fn show_feedback(&mut self, ui: &mut Ui, feedback: &AnswerFeedback, actions: &mut Vec<UiAction>) {
+    fn show_feedback(&mut self, ui: &mut Ui, feedback: &AnswerFeedback, actions: &mut Vec<Action>) {
         let Self { state, active_lesson, style, .. } = *self;
         // A question about another system has a fixed answer, which does not come from the run.
         let predict = active_lesson.current_step().predict.as_ref();
@@ -668,7 +668,7 @@ impl<'a> LessonStepRenderer<'a> {
         if let Some(moment) = feedback.see {
             let phrase = [RenderedProseSpan::Plain(format!("See it at {}", moment.at))];
             let link = [Link { spans: 0..1, mark: None, moment: Some(moment) }];
-            actions.extend(prose::show_linked_paragraph(ui, &phrase, &link, style).map(UiAction::Seek));
+            actions.extend(prose::show_linked_paragraph(ui, &phrase, &link, style).map(Action::Seek));
         }
         // The reply is about the learner's own choice, so the right answer must not come between them.
         if feedback.right == Some(false) && !feedback.truth.is_empty() {
@@ -696,7 +696,7 @@ impl<'a> LessonStepRenderer<'a> {
         });
     }
 
-    fn show_takeaway(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_takeaway(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let lesson = self.active_lesson.lesson();
         show_divider(ui);
         if self.state.saved.has_finished_lesson(&lesson.id) {
@@ -716,7 +716,7 @@ impl<'a> LessonStepRenderer<'a> {
     /// Shows the button that moves the lesson on. If the current step has no such button, shows a status line instead, such as
     /// "The simulation is running" or what the learner must do. If the learner has paused a step that plays by itself, shows
     /// "Resume".
-    fn show_primary_button_or_status(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn show_primary_button_or_status(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let Self { state, active_lesson, .. } = *self;
         if recap::is_learning_path_summary_shown(ui, active_lesson) {
             return recap::show_learning_path_summary_toggle(ui, active_lesson);
@@ -742,7 +742,7 @@ impl<'a> LessonStepRenderer<'a> {
             if is_under_way && !state.pace.is_playing() && !state.is_playback_at_end() {
                 // The learner paused the run.
                 if Button::primary("Resume").show(ui).clicked() {
-                    actions.push(UiAction::Window(Command::PlayOrPause));
+                    actions.push(Action::Menu(MenuCommand::PlayOrPause));
                 }
                 return;
             }
@@ -787,7 +787,7 @@ impl<'a> LessonStepRenderer<'a> {
         }
         if button.clicked() {
             request_focus_after_keyboard_press(ui, &button);
-            actions.push(UiAction::Lesson(main.ask));
+            actions.push(Action::Lesson(main.ask));
         }
         // The learner can also act manually, so show what the step is waiting for. The compact layout has no room for this.
         if let (false, true, StepPhase::AwaitingLearnerAction, Some(waiting)) = (
@@ -817,16 +817,16 @@ fn show_divider(ui: &mut Ui) {
     ui.painter().hline(rect.x_range(), rect.center().y.round(), theme::divider_stroke(ui));
 }
 
-fn show_back_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
+fn show_back_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<Action>) {
     if active_lesson.step_index() == 0 {
         return;
     }
     if Button::secondary("Back").tooltip("Go to the previous step").show(ui).clicked() {
-        actions.push(UiAction::Lesson(LessonAction::PreviousStep));
+        actions.push(Action::Lesson(LessonAction::PreviousStep));
     }
 }
 
-fn show_skip_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
+fn show_skip_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec<Action>) {
     let is_last = active_lesson.step_index() + 1 >= active_lesson.lesson().steps.len();
     if is_last || active_lesson.phase() == StepPhase::Done {
         return;
@@ -836,6 +836,6 @@ fn show_skip_button(ui: &mut Ui, active_lesson: &ActiveLesson, actions: &mut Vec
     let button =
         Button::secondary("Skip").tooltip("Complete this step automatically and show the result").show(ui);
     if button.clicked() && !button.double_clicked() && !button.triple_clicked() {
-        actions.push(UiAction::Lesson(LessonAction::NextStep));
+        actions.push(Action::Lesson(LessonAction::NextStep));
     }
 }

@@ -117,7 +117,7 @@ fn show_choices(ui: &mut Ui, attempt: &NodeAttempt, case: &Case, actions: &Actio
             let (fill, outline) = match verdict {
                 Some((verdict, _)) => (palette.verdict_background(verdict), palette.verdict_colour(verdict)),
                 None if is_pending => {
-                    (widgets::hover_or_press_fill(ui, &response, palette.panel), palette.act)
+                    (widgets::hover_or_press_fill(ui, &response, palette.panel), palette.accent)
                 }
                 None => (palette.canvas, palette.hairline),
             };

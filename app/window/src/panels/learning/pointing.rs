@@ -3,7 +3,7 @@
 //! A candidate is the radio button of its choice. Whenever one is out of view, the lesson panel lists them all instead.
 
 use actions::icon::Icon;
-use actions::{LessonAction, UiAction};
+use actions::{Action, LessonAction};
 use drawing::icons;
 use drawing::theme::{self, FontWeight, spacing};
 use drawing::widgets;
@@ -107,7 +107,7 @@ fn choice_text(lesson: &ActiveLesson, choice: usize) -> &str {
 
 /// Shows the candidates at the `spots` where a figure has just drawn them. Once the question is answered, shows only the learner's
 /// choice, and once the step is done, also the right one.
-pub(crate) fn show_candidates(ui: &Ui, state: &State, mut spots: Vec<Spot>, actions: &mut Vec<UiAction>) {
+pub(crate) fn show_candidates(ui: &Ui, state: &State, mut spots: Vec<Spot>, actions: &mut Vec<Action>) {
     let Some(lesson) = &state.lesson else { return };
     let Some(candidates) = state.scene().and_then(|scene| scene.candidates.as_ref()) else { return };
     spots.retain(|spot| spot.clip.contains(centre(&spot.outline)));
@@ -141,7 +141,7 @@ pub(crate) fn show_candidates(ui: &Ui, state: &State, mut spots: Vec<Spot>, acti
     }
 }
 
-fn ask(ui: &Ui, lesson: &ActiveLesson, spots: &[Spot], actions: &mut Vec<UiAction>) {
+fn ask(ui: &Ui, lesson: &ActiveLesson, spots: &[Spot], actions: &mut Vec<Action>) {
     let least = if theme::is_touch_mode(ui) { spacing::TOUCH_CONTROL_HEIGHT } else { MIN_MOUSE_TARGET };
     let selected = lesson.selected_answer_index();
 
@@ -185,7 +185,7 @@ fn ask(ui: &Ui, lesson: &ActiveLesson, spots: &[Spot], actions: &mut Vec<UiActio
         request_focus_after_keyboard_press(ui, button);
         chosen = Some(*choice);
     }
-    actions.extend(chosen.map(|choice| UiAction::Lesson(LessonAction::Choose(choice))));
+    actions.extend(chosen.map(|choice| Action::Lesson(LessonAction::Choose(choice))));
 
     let focused = buttons.iter().find(|(_, button)| button.has_focus()).map(|(choice, _)| *choice);
     for spot in spots {
@@ -292,8 +292,8 @@ fn paint(ui: &Ui, spot: &Spot, look: Look) {
     let palette = theme::palette(ui);
     let painter = ui.painter().with_clip_rect(spot.clip.expand(HANDLE_RADIUS));
     let (colour, width, opacity) = match look {
-        Look::Offered => (palette.act, 1.5, 0.08),
-        Look::Lit | Look::Chosen => (palette.act, 2.5, 0.18),
+        Look::Offered => (palette.accent, 1.5, 0.08),
+        Look::Lit | Look::Chosen => (palette.accent, 2.5, 0.18),
         Look::Right => (palette.holds, 2.5, 0.1),
         Look::Wrong => (palette.broken, 2.5, 0.1),
     };

@@ -192,12 +192,18 @@ fn show_link(
         ui.painter().circle_filled(
             centre,
             marks::BADGE_SIZE / 2.0,
-            if is_lit { palette.act } else { palette.text },
+            if is_lit { palette.accent } else { palette.text },
         );
-        icons::paint_icon(ui.painter(), Icon::ArrowRight, centre, spacing::SMALL_ICON_SIZE, palette.on_act);
+        icons::paint_icon(
+            ui.painter(),
+            Icon::ArrowRight,
+            centre,
+            spacing::SMALL_ICON_SIZE,
+            palette.on_accent,
+        );
     }
 
-    let underline = Stroke::new(spacing::HAIRLINE_WIDTH, if is_lit { palette.act } else { palette.link });
+    let underline = Stroke::new(spacing::HAIRLINE_WIDTH, if is_lit { palette.accent } else { palette.link });
     for (line, rect) in lines.iter().enumerate() {
         let left = rect.left() + if line == 0 { slot_width } else { 0.0 };
         ui.painter().hline(left..=rect.right(), rect.bottom().round() - 0.5, underline);
@@ -231,7 +237,7 @@ fn append_span(ui: &Ui, job: &mut LayoutJob, span: &RenderedProseSpan, style: Pr
         RenderedProseSpan::Plain(_) => (style.font(FontWeight::Regular), colour),
         RenderedProseSpan::Strong(_) => (style.font(FontWeight::Semibold), colour),
         RenderedProseSpan::Code(_) => (mono, colour),
-        RenderedProseSpan::Value(_) => (mono, theme::palette(ui).act),
+        RenderedProseSpan::Value(_) => (mono, theme::palette(ui).accent),
     };
     let format = TextFormat { font_id, color, line_height: style.line_height, ..TextFormat::default() };
 

@@ -1,7 +1,7 @@
 //! The recap of the terms and rules that a lesson, or a whole path of lessons, has taught.
 
 use actions::text_format;
-use actions::{RULES_TAB_ID, UiAction};
+use actions::{Action, RULES_TAB_ID};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Id, Ui};
@@ -52,7 +52,7 @@ fn show_lesson_terms(ui: &mut Ui, lesson: &Lesson) {
 
 /// Shows the terms that a finished lesson introduced, and a link to the Rules tab, which summarises the lab's protocol. Shows
 /// nothing for the review at the end of a learning path.
-pub(super) fn show_lesson_recap(ui: &mut Ui, lesson: &Lesson, actions: &mut Vec<UiAction>) {
+pub(super) fn show_lesson_recap(ui: &mut Ui, lesson: &Lesson, actions: &mut Vec<Action>) {
     if lesson.is_review_lesson() {
         return;
     }
@@ -62,7 +62,7 @@ pub(super) fn show_lesson_recap(ui: &mut Ui, lesson: &Lesson, actions: &mut Vec<
     }
     let has_stage = lesson.steps.last().is_some_and(|step| !step.has_exercise() && !step.has_history_task());
     if has_stage && widgets::wrapped_link(ui, "Show the protocol's rules").clicked() {
-        actions.push(UiAction::ShowStrip(RULES_TAB_ID.to_owned()));
+        actions.push(Action::ShowView(RULES_TAB_ID.to_owned()));
     }
 }
 
@@ -103,13 +103,13 @@ pub(super) fn show_learning_path_summary_toggle(ui: &mut Ui, active_lesson: &Act
 }
 
 /// Shows the takeaway and the glossary terms of each lesson on the learning path that `review_lesson` revises.
-pub(super) fn show_learning_path_summary(ui: &mut Ui, review_lesson: &Lesson, actions: &mut Vec<UiAction>) {
+pub(super) fn show_learning_path_summary(ui: &mut Ui, review_lesson: &Lesson, actions: &mut Vec<Action>) {
     for lesson in lessons::lessons_on_learning_path(&review_lesson.path)
         .into_iter()
         .filter(|lesson| !lesson.is_review_lesson())
     {
         if widgets::wrapped_link(ui, &lesson.title).clicked() {
-            actions.push(UiAction::Lesson(actions::LessonAction::Begin(lesson.id.clone())));
+            actions.push(Action::Lesson(actions::LessonAction::Begin(lesson.id.clone())));
         }
         ui.label(theme::body_text(lesson.say.as_str()));
         show_lesson_terms(ui, lesson);
@@ -118,14 +118,14 @@ pub(super) fn show_learning_path_summary(ui: &mut Ui, review_lesson: &Lesson, ac
 }
 
 /// Says which steps keep a lesson from being finished, with a link to the first of them.
-pub(super) fn show_steps_left(ui: &mut Ui, saved: &SavedState, lesson: &Lesson, actions: &mut Vec<UiAction>) {
+pub(super) fn show_steps_left(ui: &mut Ui, saved: &SavedState, lesson: &Lesson, actions: &mut Vec<Action>) {
     let count = (0..lesson.steps.len()).filter(|index| !saved.is_step_done(lesson, *index)).count();
     let steps = text_format::format_count_with_noun(count as u64, "more step");
     ui.label(theme::secondary_text(ui, format!("To finish this lesson, complete {steps}.")));
 
     let index = saved.step_to_reopen(lesson);
     if widgets::wrapped_link(ui, &format!("Step {}: {}", index + 1, lesson.steps[index].title)).clicked() {
-        actions.push(UiAction::Lesson(actions::LessonAction::Begin(lesson.id.clone())));
+        actions.push(Action::Lesson(actions::LessonAction::Begin(lesson.id.clone())));
     }
     ui.add_space(spacing::STANDARD_GAP);
 }

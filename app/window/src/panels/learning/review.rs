@@ -1,6 +1,6 @@
 //! A review's score, the links to what the learner should revise, and the way back from those links.
 
-use actions::{InternalAction, LessonAction, StudyAction, UiAction};
+use actions::{Action, InternalAction, LessonAction, StudyAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::Ui;
@@ -13,7 +13,7 @@ pub(super) fn show_score(
     ui: &mut Ui,
     state: &State,
     review: &Lesson,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) -> Option<String> {
     let score = state.saved.review_score(review);
     if score.unscored.len() == review.steps.len() {
@@ -43,7 +43,7 @@ pub(super) fn show_score(
     for index in score.unscored {
         if widgets::wrapped_link(ui, &question_title(review, index)).clicked() {
             let question = format_step_reference(&review.id, &review.steps[index].id);
-            actions.push(UiAction::Lesson(LessonAction::Begin(question)));
+            actions.push(Action::Lesson(LessonAction::Begin(question)));
         }
     }
     Some(heading)
@@ -54,13 +54,13 @@ fn question_title(review: &Lesson, index: usize) -> String {
 }
 
 /// Shows a link to the lesson step that teaches the answer to `question`, if that is a review's question.
-pub(super) fn show_revisit_link(ui: &mut Ui, question: &LessonStep, actions: &mut Vec<UiAction>) {
+pub(super) fn show_revisit_link(ui: &mut Ui, question: &LessonStep, actions: &mut Vec<Action>) {
     let Some((lesson, step)) = question.original_step_being_reviewed() else { return };
     let note = split_lesson_and_step(&question.id).1.and_then(|id| lesson.note(id));
     let title = note.as_ref().map_or(&step.title, |(_, note)| &note.title);
 
     if widgets::wrapped_link(ui, &format!("Revisit “{title}” in “{}”", lesson.title)).clicked() {
-        actions.push(UiAction::Lesson(LessonAction::Begin(question.id.clone())));
+        actions.push(Action::Lesson(LessonAction::Begin(question.id.clone())));
     }
 }
 

@@ -77,9 +77,9 @@ fn layout_list(ui: &Ui, list: &ShoppingList) -> LayoutJob {
             TextFormat { font_id: font_id.clone(), color: colour, strikethrough, ..TextFormat::default() };
         job.append(if at == 0 { "" } else { "\n" }, 0.0, format.clone());
         job.append(&word.text, 0.0, format);
-        if !word.told.is_empty() {
+        if !word.response.is_empty() {
             let told = TextFormat { font_id, color: palette.soft, ..TextFormat::default() };
-            job.append(word.told, 8.0, told);
+            job.append(word.response, 8.0, told);
         }
     }
     job
@@ -88,7 +88,7 @@ fn layout_list(ui: &Ui, list: &ShoppingList) -> LayoutJob {
 /// The list as text for screen readers, such as `n1's list: rice, milk, tea (lost)`.
 pub(super) fn accessible_text(list: &ShoppingList) -> String {
     let word = |word: &state::learning::shopping_lists::ShoppingListItem| {
-        let told = if word.told.is_empty() { String::new() } else { format!(" {}", word.told) };
+        let told = if word.response.is_empty() { String::new() } else { format!(" {}", word.response) };
         format!("{}{told}{}", word.text, if word.gone { " (lost)" } else { "" })
     };
     let words: Vec<String> = list.words.iter().map(word).collect();

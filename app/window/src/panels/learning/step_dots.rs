@@ -1,6 +1,6 @@
 //! The row of dots that shows a lesson's progress. Clicking a dot opens its step. A small window has them in a menu.
 
-use actions::{LessonAction, UiAction};
+use actions::{Action, LessonAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets;
 use eframe::egui::{Align, Atom, Button, CursorIcon, Label, Layout, Popup, Role, Sense, Stroke, Ui, vec2};
@@ -10,7 +10,7 @@ use state::learning::lesson::ActiveLesson;
 
 const MENU_WIDTH: f32 = 300.0;
 
-pub(super) fn show(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<UiAction>) {
+pub(super) fn show(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, actions: &mut Vec<Action>) {
     let lesson = active_lesson.lesson();
     let current = active_lesson.step_index();
     let is_done = |index| state.saved.is_step_done(lesson, index);
@@ -32,7 +32,7 @@ pub(super) fn show(ui: &mut Ui, state: &State, active_lesson: &ActiveLesson, act
             ui.painter().circle_filled(target.center(), 5.0, theme::palette(ui).text);
         }
         if dot.clicked() {
-            actions.push(UiAction::Lesson(LessonAction::Begin(format_step_reference(&lesson.id, &step.id))));
+            actions.push(Action::Lesson(LessonAction::Begin(format_step_reference(&lesson.id, &step.id))));
         }
         widgets::with_tooltip(dot, &step.title, "").on_hover_cursor(CursorIcon::PointingHand);
     }
@@ -54,7 +54,7 @@ pub(in crate::panels) fn show_menu_and_title(
     ui: &mut Ui,
     state: &State,
     active_lesson: &ActiveLesson,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let lesson = active_lesson.lesson();
     if !lessons::lesson_exists(&lesson.id) {
@@ -81,7 +81,7 @@ fn show_menu_row(
     state: &State,
     active_lesson: &ActiveLesson,
     index: usize,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let lesson = active_lesson.lesson();
     let step = &lesson.steps[index];
@@ -90,7 +90,7 @@ fn show_menu_row(
     let palette = theme::palette(ui);
     let centre = ui.allocate_space(vec2(spacing::ICON_SIZE, theme::control_height(ui))).1.center();
     if is_current {
-        ui.painter().circle_filled(centre, 5.0, palette.act);
+        ui.painter().circle_filled(centre, 5.0, palette.accent);
     } else if state.saved.is_step_done(lesson, index) {
         ui.painter().circle_filled(centre, 4.0, palette.holds);
     } else {
@@ -100,6 +100,6 @@ fn show_menu_row(
     let button = Button::new((format!("{}. {}", index + 1, step.title), Atom::grow())).truncate();
     if ui.add(button.min_size(vec2(ui.available_width(), theme::control_height(ui)))).clicked() && !is_current
     {
-        actions.push(UiAction::Lesson(LessonAction::Begin(format_step_reference(&lesson.id, &step.id))));
+        actions.push(Action::Lesson(LessonAction::Begin(format_step_reference(&lesson.id, &step.id))));
     }
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use actions::icon::Icon;
-use actions::{LessonAction, UiAction};
+use actions::{Action, LessonAction};
 use drawing::icons;
 use drawing::theme::{self, FontWeight, spacing};
 use drawing::widgets::{self, Button};
@@ -83,7 +83,7 @@ impl Goal {
         ui.add_space(spacing::TIGHT_GAP);
 
         if let Some(reason) = self.miss() {
-            show_banner(ui, Icon::Close, (palette.broken, palette.broken_ground), |ui| {
+            show_banner(ui, Icon::Close, (palette.broken, palette.broken_background), |ui| {
                 ui.label(style.text(ui, reason, FontWeight::Regular));
             });
             announcement.add(Part::Miss, format!("{reason} Start again."));
@@ -95,7 +95,7 @@ impl Goal {
     /// Shows the goal as reached.
     pub(super) fn show_success(&self, ui: &mut Ui, style: ProseStyle, announcement: &mut Announcement) {
         let palette = theme::palette(ui);
-        show_banner(ui, Icon::Check, (palette.holds, palette.holds_ground), |ui| {
+        show_banner(ui, Icon::Check, (palette.holds, palette.holds_background), |ui| {
             widgets::heading(ui, 4, style.text(ui, SUCCESS, FontWeight::Semibold).color(palette.holds));
             ui.label(theme::body_text(&self.text));
         });
@@ -103,14 +103,14 @@ impl Goal {
     }
 
     /// Shows “Start again” once there is something to undo. It is the primary button if nothing else can help.
-    pub(super) fn show_restart_button(&self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    pub(super) fn show_restart_button(&self, ui: &mut Ui, actions: &mut Vec<Action>) {
         if self.can_restart || self.miss().is_some() {
             show_restart_button(ui, self.miss().is_some(), actions);
         }
     }
 }
 
-pub(super) fn show_restart_button(ui: &mut Ui, is_primary: bool, actions: &mut Vec<UiAction>) {
+pub(super) fn show_restart_button(ui: &mut Ui, is_primary: bool, actions: &mut Vec<Action>) {
     let label = "Start again";
     let button = if is_primary { Button::primary(label) } else { Button::secondary(label) };
     let tip = "Rewind to the start of this step. Your attempt is kept as a branch.";
@@ -122,7 +122,7 @@ pub(super) fn show_restart_button(ui: &mut Ui, is_primary: bool, actions: &mut V
     }
     if response.clicked() {
         request_focus_after_keyboard_press(ui, &response);
-        actions.push(UiAction::Lesson(LessonAction::RestartStep));
+        actions.push(Action::Lesson(LessonAction::RestartStep));
     }
 }
 

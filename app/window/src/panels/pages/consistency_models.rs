@@ -5,7 +5,7 @@
 
 use actions::verdict::Verdict;
 use actions::within::Within;
-use actions::{Selection, UiAction};
+use actions::{Action, Selection};
 use check::check::model_map::{ConsistencyModelWithStatus, ModelStatus, ModelStatusMap};
 use check::isolation::lattice::{
     Model, ModelHierarchyDiagram, ModelSet, OperationGranularity, PartitionAvailability,
@@ -50,7 +50,7 @@ pub struct ConsistencyModelsPage {
 
 impl ConsistencyModelsPage {
     /// Shows the page of consistency models, marking which of them the open run or imported history satisfies.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let Some(map) = state.model_status_map() else {
             ui.label(theme::muted_text(
                 ui,
@@ -96,7 +96,7 @@ impl ConsistencyModelsPage {
         map: &ModelStatusMap,
         scope: OperationGranularity,
         selected: Option<&ConsistencyModelWithStatus>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         if self.cached_layout.as_ref().is_none_or(|(of, _)| *of != scope) {
             self.cached_layout =
@@ -121,14 +121,14 @@ impl ConsistencyModelsPage {
                 rect,
                 selected.is_some_and(|selected| selected.model == node.model),
             ) {
-                actions.push(UiAction::Models(actions::ConsistencyMapAction::Choose(node.model)));
+                actions.push(Action::Models(actions::ConsistencyMapAction::Choose(node.model)));
             }
         }
     }
 
     /// Shows the counterexample's operations on a timeline of the run or imported history. Clicking the timeline closes the page
     /// and jumps to that moment.
-    fn show_counterexample_timeline(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    fn show_counterexample_timeline(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let proof = state.selected_model_counterexample();
         if proof.is_empty() {
             return;
@@ -161,19 +161,17 @@ impl ConsistencyModelsPage {
             .inner;
         for action in asked {
             let to = match (action, state.history.is_some()) {
-                (UiAction::Seek(moment), true) => {
-                    UiAction::History(actions::ImportedHistoryAction::Seek(moment))
+                (Action::Seek(moment), true) => Action::History(actions::ImportedHistoryAction::Seek(moment)),
+                (Action::Select(selection), true) => {
+                    Action::History(actions::ImportedHistoryAction::Select(selection))
                 }
-                (UiAction::Select(selection), true) => {
-                    UiAction::History(actions::ImportedHistoryAction::Select(selection))
-                }
-                (UiAction::ShowEvent(event), true) => {
-                    UiAction::History(actions::ImportedHistoryAction::Flag(event.0))
+                (Action::ShowEvent(event), true) => {
+                    Action::History(actions::ImportedHistoryAction::Flag(event.0))
                 }
                 (other, _) => other,
             };
             actions.push(to);
-            actions.push(UiAction::Open(None));
+            actions.push(Action::Open(None));
         }
     }
 }
@@ -206,7 +204,7 @@ fn min_horizontal_spacing_in_row(layout: &ModelHierarchyDiagram, y: u32) -> f32 
     nearest.unwrap_or(1_000) as f32 / 1e3
 }
 
-fn show_summary_and_legend(ui: &mut Ui, state: &State, map: &ModelStatusMap, actions: &mut Vec<UiAction>) {
+fn show_summary_and_legend(ui: &mut Ui, state: &State, map: &ModelStatusMap, actions: &mut Vec<Action>) {
     let what = match &state.history {
         Some(history) => format!("Results for the history in {}.", history.file_name()),
         None => format!("Results for this run up to {}.", state.playback.shown_moment().at),
@@ -231,7 +229,7 @@ fn show_summary_and_legend(ui: &mut Ui, state: &State, map: &ModelStatusMap, act
         let scopes = [OperationGranularity::SingleObjectOperations, OperationGranularity::Transactions];
         let at = scopes.iter().position(|scope| *scope == state.displayed_history_kind()).unwrap_or(0);
         if let Some(at) = widgets::segmented_control(ui, &["single-object", "transactional"], at) {
-            actions.push(UiAction::Models(actions::ConsistencyMapAction::Show(scopes[at])));
+            actions.push(Action::Models(actions::ConsistencyMapAction::Show(scopes[at])));
         }
         ui.add_space(spacing::STANDARD_GAP);
         for availability in [
@@ -354,7 +352,7 @@ fn paint_implication_lines(
     for line in &layout.lines {
         let points: Vec<Pos2> = line.through.iter().map(|at| to_screen(*at)).collect();
         if of_chosen(line.from, line.to) {
-            bright.push(Shape::line(points, Stroke::new(spacing::LINE_WIDTH, palette.act)));
+            bright.push(Shape::line(points, Stroke::new(spacing::LINE_WIDTH, palette.accent)));
         } else {
             plain.push(Shape::line(points, Stroke::new(spacing::HAIRLINE_WIDTH, palette.link)));
         }
@@ -376,7 +374,7 @@ fn show_model_button(ui: &mut Ui, node: &ConsistencyModelWithStatus, rect: Rect,
     let ground = if response.hovered() { palette.hovered_colour(ground) } else { ground };
     let colour = if verdict == Verdict::Undecided { palette.faint } else { palette.verdict_colour(verdict) };
     let edge = match (is_selected, response.has_focus()) {
-        (true, _) => Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.act),
+        (true, _) => Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.accent),
         (false, true) => theme::focus_ring_stroke(ui),
         (false, false) if node.judged => Stroke::new(spacing::LINE_WIDTH, colour),
         (false, false) => Stroke::new(spacing::HAIRLINE_WIDTH, colour),
@@ -421,7 +419,7 @@ fn show_model_list(
     map: &ModelStatusMap,
     scope: OperationGranularity,
     selected: Option<&ConsistencyModelWithStatus>,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let shown = models_for_history_kind(scope);
     for (status, head) in [
@@ -439,7 +437,7 @@ fn show_model_list(
             let title = if is_chosen { format!("{} (shown above)", node.title) } else { node.title.clone() };
             let row = widgets::guarantee_status_row(ui, verdict_for_model_status(status), &title);
             if row.on_hover_text(node.reason.as_str()).clicked() {
-                actions.push(UiAction::Models(actions::ConsistencyMapAction::Choose(node.model)));
+                actions.push(Action::Models(actions::ConsistencyMapAction::Choose(node.model)));
             }
         }
         ui.add_space(spacing::TIGHT_GAP);

@@ -2,7 +2,7 @@
 //! measure over many runs of the open scenario.
 
 use actions::number_format::format_number;
-use actions::{CustomFigureForm, FigureChoice, FiguresAction, UiAction};
+use actions::{Action, CustomFigureForm, FigureChoice, FiguresAction};
 use drawing::canvas::labels::LabelCache;
 use drawing::plot::chart::{Chart, ChartAxis, Series, SeriesInterpolation};
 use drawing::plot::titles::CurveTitles;
@@ -34,7 +34,7 @@ pub struct FiguresPage {
 
 impl FiguresPage {
     /// Shows the figures page, which compares the lab's simulated results with reference values or plots a custom figure.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         self.label_cache.begin_frame(ui.ctx());
         let lab = state.lab();
         let choice = state.figures.displayed_figure(lab);
@@ -55,7 +55,7 @@ impl FiguresPage {
         lab: &dyn Lab,
         figure: &Figure,
         computed: Option<&FigureResult>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         ui.label(theme::body_text(figure.doc));
         ui.label(theme::secondary_text(ui, figure.source));
@@ -91,7 +91,7 @@ impl FiguresPage {
         ui: &mut Ui,
         state: &State,
         computed: Option<&FigureResult>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let run = state.playback.run();
         let form = state.figures.custom_figure_form(run);
@@ -243,7 +243,7 @@ pub fn figure_chart<'a>(
     figure: &'a Figure,
     simulated_curves: &'a [run::pictures::figure::SimulatedCurve],
 ) -> Chart<'a> {
-    let shares = matches!(figure.ours, FigureReproductionMethod::Distribution { .. });
+    let shares = matches!(figure.simulated, FigureReproductionMethod::Distribution { .. });
     let kind = if shares { SeriesInterpolation::EmpiricalCdf } else { SeriesInterpolation::Linear };
     let names = compare::curve_names(figure, simulated_curves);
     let number = |name: &str| names.iter().position(|known| known == name).unwrap_or(0);
@@ -267,7 +267,7 @@ pub fn figure_chart<'a>(
 }
 
 /// Shows the selector for one of the lab's figures or a custom sweep.
-fn show_figure_selector(ui: &mut Ui, playback: &Playback, choice: FigureChoice, actions: &mut Vec<UiAction>) {
+fn show_figure_selector(ui: &mut Ui, playback: &Playback, choice: FigureChoice, actions: &mut Vec<Action>) {
     let lab = playback.lab();
     let mut names: Vec<&str> = lab.figures().iter().map(|figure| figure.title).collect();
     names.push("Custom sweep");
@@ -281,7 +281,7 @@ fn show_figure_selector(ui: &mut Ui, playback: &Playback, choice: FigureChoice, 
         } else {
             FigureChoice::CustomFigure
         };
-        UiAction::Figures(FiguresAction::Show(choice))
+        Action::Figures(FiguresAction::Show(choice))
     };
     let letters: usize = names.iter().map(|name| name.chars().count() + 3).sum();
     if letters as f32 * 7.6 <= ui.available_width() {
@@ -308,21 +308,21 @@ fn show_compute_buttons(
     run_counts: &[u64],
     computed: Option<&FigureResult>,
     label: &str,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     if let Some(computed) = computed.filter(|computed| computed.is_computing()) {
         ui.horizontal(|ui| {
             let share = computed.progress_fraction();
             ui.add(ProgressBar::new(share).desired_width(220.0).text(format!("{:.0} %", share * 100.0)));
             if widgets::secondary_button(ui, "Cancel").clicked() {
-                actions.push(UiAction::Figures(FiguresAction::CancelComputation));
+                actions.push(Action::Figures(FiguresAction::CancelComputation));
             }
         });
         return;
     }
     ui.horizontal_wrapped(|ui| {
         if run_counts.is_empty() && Button::primary(label).show(ui).clicked() {
-            actions.push(UiAction::Figures(FiguresAction::Compute(None)));
+            actions.push(Action::Figures(FiguresAction::Compute(None)));
         }
         for (index, runs) in run_counts.iter().enumerate() {
             let words = if index + 1 == run_counts.len() && index > 0 {
@@ -334,7 +334,7 @@ fn show_compute_buttons(
             };
             let button = if index == 0 { Button::primary(&words) } else { Button::secondary(&words) };
             if button.show(ui).clicked() {
-                actions.push(UiAction::Figures(FiguresAction::Compute(Some(*runs))));
+                actions.push(Action::Figures(FiguresAction::Compute(Some(*runs))));
             }
         }
         if let Some(computed) = computed {
@@ -345,7 +345,7 @@ fn show_compute_buttons(
             };
             ui.add(Label::new(theme::secondary_text(ui, told)).extend());
             if widgets::text_link(ui, "Save as CSV").clicked() {
-                actions.push(UiAction::Save(
+                actions.push(Action::Save(
                     "figure.csv".to_owned(),
                     curves_as_csv(&computed.curves).into_bytes(),
                 ));
@@ -372,7 +372,7 @@ fn show_custom_figure_form(
     ui: &mut Ui,
     playback: &Playback,
     form: &CustomFigureForm,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let mut filled = form.clone();
     ui.horizontal_wrapped(|ui| {
@@ -447,7 +447,7 @@ fn show_custom_figure_form(
         });
     }
     if filled != *form {
-        actions.push(UiAction::Figures(FiguresAction::Fill(filled)));
+        actions.push(Action::Figures(FiguresAction::Fill(filled)));
     }
 }
 
@@ -494,7 +494,7 @@ fn show_comparison_table(
             whats.push(&pair.what);
         }
     }
-    let by_curve = matches!(figure.ours, FigureReproductionMethod::Distribution { .. });
+    let by_curve = matches!(figure.simulated, FigureReproductionMethod::Distribution { .. });
     let (rows, columns) = if by_curve { (curves, whats) } else { (whats, curves) };
     let find = |row: &str, column: &str| {
         let (curve, what) = if by_curve { (row, column) } else { (column, row) };
@@ -538,7 +538,7 @@ fn show_reference_vs_simulated_cells(ui: &mut Ui, comparison: Option<&ReferenceC
         ui,
         theme::mono_text(told(comparison.and_then(|comparison| comparison.published))).color(soft),
     );
-    show_right_aligned(ui, theme::mono_text(told(comparison.and_then(|comparison| comparison.ours))));
+    show_right_aligned(ui, theme::mono_text(told(comparison.and_then(|comparison| comparison.simulated))));
     let words =
         comparison.and_then(ReferenceComparison::relative_difference).map_or_else(String::new, |by| {
             let sign = if by > 0.0 { "+" } else { "" };
@@ -557,7 +557,7 @@ fn format_three_significant_figures(value: f64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use actions::UiAction;
+    use actions::Action;
 
     use state::storage::saved_state::SavedState;
 
@@ -570,14 +570,14 @@ mod tests {
         run.end = sim::Time::millis(4_000);
         let mut state = State::new(Playback::new(run), saved);
         state.playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(2_690)));
-        state.page = Some(actions::AppPage::Figures);
+        state.overlay = Some(actions::AppPage::Figures);
         state
     }
 
     #[test]
     fn a_figure_is_saved_with_a_row_for_each_point() {
         let mut state = state();
-        state.apply_action(UiAction::Figures(FiguresAction::Compute(Some(1))));
+        state.apply_action(Action::Figures(FiguresAction::Compute(Some(1))));
         state.figures.finish_all_computations();
         let mut curve = state.figures.selected_result(state.lab()).unwrap().curves[0].clone();
         (curve.name, curve.points) = ("=\"a\", b".to_owned(), vec![(1.0, 0.5), (2.0, 1.0)]);

@@ -1,12 +1,12 @@
 //! The viewer for a history imported from a file. It replaces the run and has a timeline, playback controls and the checker's
 //! results with their proofs.
 
-use actions::command::Command as Key;
+use actions::command::MenuCommand;
 use actions::icon::Icon;
 use actions::text_format::format_count_with_noun;
 use actions::verdict::Verdict;
 use actions::within::Within;
-use actions::{AppPage, Selection, UiAction};
+use actions::{Action, AppPage, Selection};
 use check::check::GuaranteeResult;
 use drawing::icons;
 use drawing::shortcuts::shortcut_label;
@@ -35,7 +35,7 @@ impl HistoryViewer {
         ui: &mut Ui,
         history: &ImportedHistorySession,
         is_phone: bool,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         if self.history_name != history.file_name() {
             *self = Self { history_name: history.file_name().to_owned(), ..Self::default() };
@@ -69,7 +69,7 @@ impl HistoryViewer {
             .show(ui, |ui| self.show_timeline(ui, history, actions));
     }
 
-    fn show_timeline(&mut self, ui: &mut Ui, history: &ImportedHistorySession, actions: &mut Vec<UiAction>) {
+    fn show_timeline(&mut self, ui: &mut Ui, history: &ImportedHistorySession, actions: &mut Vec<Action>) {
         let proof = history.counterexample_operation_ids();
         let story = history.timeline_data();
         let shown = timeline::TimelineInputs {
@@ -86,17 +86,15 @@ impl HistoryViewer {
         let asked =
             ui.allocate_ui(vec2(ui.available_width(), wanted), |ui| self.timeline.show(ui, shown)).inner;
         actions.extend(asked.into_iter().map(|action| match action {
-            UiAction::Seek(moment) => UiAction::History(actions::ImportedHistoryAction::Seek(moment)),
-            UiAction::Select(selection) => {
-                UiAction::History(actions::ImportedHistoryAction::Select(selection))
-            }
-            UiAction::ShowEvent(event) => UiAction::History(actions::ImportedHistoryAction::Flag(event.0)),
+            Action::Seek(moment) => Action::History(actions::ImportedHistoryAction::Seek(moment)),
+            Action::Select(selection) => Action::History(actions::ImportedHistoryAction::Select(selection)),
+            Action::ShowEvent(event) => Action::History(actions::ImportedHistoryAction::Flag(event.0)),
             other => other,
         }));
     }
 }
 
-fn show_top_bar(ui: &mut Ui, history: &ImportedHistorySession, is_phone: bool, actions: &mut Vec<UiAction>) {
+fn show_top_bar(ui: &mut Ui, history: &ImportedHistorySession, is_phone: bool, actions: &mut Vec<Action>) {
     ui.horizontal_centered(|ui| {
         let (rect, _) = ui.allocate_exact_size(theme::square_control_size(ui), eframe::egui::Sense::hover());
         let colour = theme::palette(ui).leader;
@@ -109,10 +107,10 @@ fn show_top_bar(ui: &mut Ui, history: &ImportedHistorySession, is_phone: bool, a
         }
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             if widgets::icon_button(ui, Icon::Close, "Back to the run", "").clicked() {
-                actions.push(UiAction::History(actions::ImportedHistoryAction::Close));
+                actions.push(Action::History(actions::ImportedHistoryAction::Close));
             }
-            if widgets::icon_button(ui, Icon::Theme, Key::ToggleTheme.entry().label, "").clicked() {
-                actions.push(UiAction::Window(Key::ToggleTheme));
+            if widgets::icon_button(ui, Icon::Theme, MenuCommand::ToggleTheme.entry().label, "").clicked() {
+                actions.push(Action::Menu(MenuCommand::ToggleTheme));
             }
             show_verdict_badge(ui, history);
             if is_phone {
@@ -161,19 +159,19 @@ fn show_verdict_badge(ui: &mut Ui, history: &ImportedHistorySession) {
     widgets::verdict_badge(ui, verdict, &words);
 }
 
-fn show_playback_controls(ui: &mut Ui, history: &ImportedHistorySession, actions: &mut Vec<UiAction>) {
-    let mut press = |clicked: bool, key: Key| {
+fn show_playback_controls(ui: &mut Ui, history: &ImportedHistorySession, actions: &mut Vec<Action>) {
+    let mut press = |clicked: bool, key: MenuCommand| {
         if clicked {
-            actions.push(UiAction::Window(key));
+            actions.push(Action::Menu(key));
         }
     };
-    for key in [Key::GoToStart, Key::StepBack] {
+    for key in [MenuCommand::GoToStart, MenuCommand::StepBack] {
         press(top_bar::command_icon_button(ui, key).clicked(), key);
     }
     let (icon, name) = if history.is_playing() { (Icon::Pause, "Pause") } else { (Icon::Play, "Play") };
-    let key = Key::PlayOrPause;
+    let key = MenuCommand::PlayOrPause;
     press(widgets::round_button(ui, icon, name, &shortcut_label(ui.ctx(), key)).clicked(), key);
-    for key in [Key::StepForward, Key::GoToEnd] {
+    for key in [MenuCommand::StepForward, MenuCommand::GoToEnd] {
         press(top_bar::command_icon_button(ui, key).clicked(), key);
     }
     ui.add_space(spacing::STANDARD_GAP);
@@ -181,7 +179,7 @@ fn show_playback_controls(ui: &mut Ui, history: &ImportedHistorySession, actions
     ui.label(eframe::egui::RichText::new(now).font(theme::mono_medium_font(TextSize::Subtitle)));
 }
 
-fn show_check_results(ui: &mut Ui, history: &ImportedHistorySession, actions: &mut Vec<UiAction>) {
+fn show_check_results(ui: &mut Ui, history: &ImportedHistorySession, actions: &mut Vec<Action>) {
     ScrollArea::vertical().auto_shrink([false, false]).show(ui, |ui| {
         show_selected_operation(ui, history);
         if let Some(why_not) = history.uncheckable_reason() {
@@ -213,8 +211,9 @@ fn show_check_results(ui: &mut Ui, history: &ImportedHistorySession, actions: &m
             show_guarantee_check_result(ui, claim, false, chosen == Some(claim.guarantee), actions);
         }
         ui.add_space(spacing::STANDARD_GAP);
-        if Button::secondary(Key::ShowConsistencyModels.entry().label).full_width().show(ui).clicked() {
-            actions.push(UiAction::Open(Some(AppPage::ConsistencyModels)));
+        if Button::secondary(MenuCommand::ShowConsistencyModels.entry().label).full_width().show(ui).clicked()
+        {
+            actions.push(Action::Open(Some(AppPage::ConsistencyModels)));
         }
         show_import_notes(ui, history);
     });
@@ -225,7 +224,7 @@ fn show_guarantee_check_result(
     result: &GuaranteeResult,
     is_required: bool,
     is_selected: bool,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let verdict = match result.holds {
         Some(true) => Verdict::Holds,
@@ -239,7 +238,7 @@ fn show_guarantee_check_result(
         .on_hover_text(name.definition)
         .clicked()
     {
-        actions.push(UiAction::History(actions::ImportedHistoryAction::Choose(result.guarantee)));
+        actions.push(Action::History(actions::ImportedHistoryAction::Choose(result.guarantee)));
     }
     if !is_selected {
         return;

@@ -8,10 +8,10 @@ pub(super) mod progress_file;
 mod terms;
 pub(crate) mod welcome;
 
-use actions::command::{Command as Key, CommandCategory};
+use actions::command::{CommandCategory, MenuCommand};
 use actions::icon::Icon;
 use actions::within::Within;
-use actions::{AppPage, AppStateBackupAction, UiAction};
+use actions::{Action, AppPage, AppStateBackupAction};
 use drawing::shortcuts::shortcuts;
 use drawing::shortcuts::{debug_shortcut_label, shortcut_label};
 use drawing::theme::{self, spacing};
@@ -42,9 +42,9 @@ pub fn show_current_modal_page(
     ui: &mut Ui,
     state: &State,
     pages: &mut ModalPages,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) -> Option<Preferences> {
-    let page = state.page?;
+    let page = state.overlay?;
     let mut preferences = state.saved.preferences.clone();
     let room = ui.content_rect().size();
     let frame = Frame::popup(ui.style()).inner_margin(Margin::same(spacing::PANEL_MARGIN));
@@ -64,7 +64,7 @@ pub fn show_current_modal_page(
             widgets::heading(ui, 2, theme::title_text(page_title(page, state)));
             ui.with_layout(eframe::egui::Layout::right_to_left(eframe::egui::Align::Center), |ui| {
                 if widgets::icon_button(ui, Icon::Close, "Close", "Esc").clicked() {
-                    actions.push(UiAction::Open(None));
+                    actions.push(Action::Open(None));
                 }
             });
         });
@@ -85,7 +85,7 @@ pub fn show_current_modal_page(
                     show_manual_link(ui);
                     // The dialog would hide the message that reports the result.
                     if progress_file::show_links(ui, state, actions) {
-                        actions.push(UiAction::Open(None));
+                        actions.push(Action::Open(None));
                     }
                     ui.add_space(spacing::TIGHT_GAP);
                     show_preferences(ui, &mut preferences);
@@ -103,7 +103,7 @@ pub fn show_current_modal_page(
         && (state.is_puzzle_out_of_time()
             || state.assignment.as_ref().is_some_and(|it| it.winning_score().is_some()));
     if modal.should_close() && !(is_result && modal.backdrop_response.clicked()) {
-        actions.push(UiAction::Open(None));
+        actions.push(Action::Open(None));
     }
     (preferences != state.saved.preferences).then_some(preferences)
 }
@@ -128,18 +128,18 @@ fn page_title(page: AppPage, state: &State) -> &'static str {
         AppPage::AssignmentInstructions if is_problem => "Practice",
         AppPage::AssignmentInstructions if is_stage => "The project",
         AppPage::Home | AppPage::Labs | AppPage::Lessons | AppPage::FailureGallery => "Home",
-        AppPage::UserViolationList => Key::ShowCausedFailures.entry().label,
-        AppPage::Glossary => Key::ShowGlossary.entry().label,
-        AppPage::Settings => Key::ShowPreferences.entry().label,
-        AppPage::Figures => Key::ShowFigures.entry().label,
-        AppPage::ConsistencyModels => Key::ShowConsistencyModels.entry().label,
-        AppPage::CreateAssignment => Key::CreateAssignment.entry().label,
+        AppPage::UserViolationList => MenuCommand::ShowCausedFailures.entry().label,
+        AppPage::Glossary => MenuCommand::ShowGlossary.entry().label,
+        AppPage::Settings => MenuCommand::ShowPreferences.entry().label,
+        AppPage::Figures => MenuCommand::ShowFigures.entry().label,
+        AppPage::ConsistencyModels => MenuCommand::ShowConsistencyModels.entry().label,
+        AppPage::CreateAssignment => MenuCommand::CreateAssignment.entry().label,
         AppPage::AssignmentInstructions => "Your assignment",
         AppPage::SubmitAssignment => "Submit your work",
     }
 }
 
-fn show_violations_caused_by_user(ui: &mut Ui, saved: &SavedState, actions: &mut Vec<UiAction>) {
+fn show_violations_caused_by_user(ui: &mut Ui, saved: &SavedState, actions: &mut Vec<Action>) {
     if saved.field_guide.is_empty() {
         ui.label(theme::muted_text(
             ui,
@@ -151,10 +151,10 @@ fn show_violations_caused_by_user(ui: &mut Ui, saved: &SavedState, actions: &mut
         ui.horizontal(|ui| {
             ui.label(theme::secondary_text(ui, note.lab.as_str()));
             if widgets::text_link(ui, "Replay").clicked() {
-                actions.push(UiAction::OpenText(note.link.clone()));
+                actions.push(Action::OpenText(note.link.clone()));
             }
             if widgets::text_link(ui, "Copy link").clicked() {
-                actions.push(UiAction::Copy(note.link.clone()));
+                actions.push(Action::Copy(note.link.clone()));
             }
         });
         ui.add_space(spacing::STANDARD_GAP);
@@ -163,8 +163,8 @@ fn show_violations_caused_by_user(ui: &mut Ui, saved: &SavedState, actions: &mut
 
 /// Shows links to reopen, save or discard a previous session that was backed up because it crashed the app or could not be read.
 /// Shows nothing if there is no such backup.
-fn show_session_recovery_options(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
-    if state.aside.is_none() {
+fn show_session_recovery_options(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
+    if state.backup.is_none() {
         return;
     }
     widgets::heading(ui, 3, theme::heading_text("Backup of your previous session"));
@@ -180,7 +180,7 @@ fn show_session_recovery_options(ui: &mut Ui, state: &State, actions: &mut Vec<U
         ];
         for (name, way) in ways {
             if widgets::text_link(ui, name).clicked() {
-                actions.push(UiAction::Aside(way));
+                actions.push(Action::Backup(way));
             }
         }
     });
@@ -242,7 +242,7 @@ fn show_preferences(ui: &mut Ui, preferences: &mut Preferences) {
             .num_columns(2)
             .spacing(vec2(spacing::WIDE_GAP, spacing::TIGHT_GAP))
             .show(ui, |ui| {
-                let keys = Key::ALL
+                let keys = MenuCommand::ALL
                     .iter()
                     .filter(|key| key.entry().topic == *topic && shortcuts(**key).next().is_some());
                 for key in keys {

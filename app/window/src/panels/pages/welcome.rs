@@ -2,7 +2,7 @@
 //! lesson.
 
 use actions::within::Within;
-use actions::{AppPage, LessonAction, SidePanelTab, UiAction};
+use actions::{Action, AppPage, LessonAction, SidePanelTab};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Layout, Rect, Ui, pos2, vec2};
@@ -38,7 +38,7 @@ pub fn canvas_rect(area: Rect) -> Rect {
 
 /// Shows the welcome screen's introduction, the button that isolates the leader, and the footer links. The caller paints the
 /// cluster into [`canvas_rect`].
-pub fn show_welcome_screen(ui: &mut Ui, state: &State, area: Rect, actions: &mut Vec<UiAction>) {
+pub fn show_welcome_screen(ui: &mut Ui, state: &State, area: Rect, actions: &mut Vec<Action>) {
     let canvas = canvas_rect(area);
     if is_landscape(area) {
         let beside = area.with_max_x(canvas.left());
@@ -79,7 +79,7 @@ fn show_intro_text(ui: &mut Ui, is_narrow: bool) {
     });
 }
 
-fn show_isolate_leader_button(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_isolate_leader_button(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     ui.add_space(spacing::STANDARD_GAP);
     if Button::primary("Isolate the leader").large().show(ui).clicked() {
         actions.push(isolate_leader_action(state));
@@ -102,9 +102,9 @@ fn show_centred_in(ui: &mut Ui, rect: Rect, id_salt: &str, add_contents: impl Fn
 /// Returns the action of the welcome screen's button, which partitions the leader from the other nodes. If a lesson step is
 /// waiting for the learner, the action performs that step instead. The partition names the leader by node ID if possible, so that
 /// a shared link records which node the user saw.
-fn isolate_leader_action(state: &State) -> UiAction {
+fn isolate_leader_action(state: &State) -> Action {
     if state.lesson.as_ref().is_some_and(|course| course.phase() == StepPhase::AwaitingLearnerAction) {
-        return UiAction::Lesson(LessonAction::PerformStepAutomatically);
+        return Action::Lesson(LessonAction::PerformStepAutomatically);
     }
     let actors = &state.playback.view().actors;
     let leader = actors
@@ -112,10 +112,10 @@ fn isolate_leader_action(state: &State) -> UiAction {
         .find(|actor| !actor.stale && actor.role.is_some_and(|role| role.rank == RoleCategory::Leader));
     let who =
         leader.map_or_else(|| ActorSelector::Role("leader".into()), |leader| ActorSelector::Actor(leader.id));
-    UiAction::Do(Command::Cut { groups: vec![vec![who]], span: None })
+    Action::Do(Command::Partition { groups: vec![vec![who]], span: None })
 }
 
-fn show_footer_links(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+fn show_footer_links(ui: &mut Ui, playback: &Playback, actions: &mut Vec<Action>) {
     let width = 372.0_f32.min(ui.available_width());
     ui.allocate_ui_with_layout(
         vec2(width, spacing::ROW_HEIGHT),
@@ -124,25 +124,25 @@ fn show_footer_links(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiActio
             ui.spacing_mut().item_spacing.x =
                 if width < 372.0 { spacing::STANDARD_GAP } else { spacing::WIDE_GAP };
             if widgets::text_link(ui, "Lessons").clicked() {
-                actions.push(UiAction::Open(Some(AppPage::Lessons)));
+                actions.push(Action::Open(Some(AppPage::Lessons)));
             }
             if widgets::text_link(ui, "Practice").on_hover_text("Solve puzzles and find bugs").clicked() {
                 actions.push(state::pages::address::Page::PRACTICE.open_action());
             }
             if widgets::text_link(ui, "Labs").clicked() {
-                actions.push(UiAction::Open(Some(AppPage::Labs)));
+                actions.push(Action::Open(Some(AppPage::Labs)));
             }
             let failures = widgets::text_link(ui, "Failures");
             if failures.on_hover_text("See how Redis, Postgres, Cassandra, etcd and Kafka can fail").clicked()
             {
-                actions.push(UiAction::Open(Some(AppPage::FailureGallery)));
+                actions.push(Action::Open(Some(AppPage::FailureGallery)));
             }
             if widgets::text_link(ui, "Break something")
                 .on_hover_text("Skip the lesson and open the lab with all its controls")
                 .clicked()
             {
-                actions.push(UiAction::OpenLab(playback.lab().about().id));
-                actions.push(UiAction::ShowTab(SidePanelTab::ViolationSearch));
+                actions.push(Action::OpenLab(playback.lab().about().id));
+                actions.push(Action::ShowTab(SidePanelTab::ViolationSearch));
             }
         },
     );

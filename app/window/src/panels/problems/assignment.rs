@@ -1,7 +1,7 @@
 //! The assignment bar below the top bar, and the page for creating an assignment.
 
+use actions::Action;
 use actions::AppPage as Over;
-use actions::UiAction;
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Layout, Response, RichText, TextStyle, TextWrapMode, Ui, WidgetText};
@@ -23,7 +23,7 @@ pub fn show_assignment_bar(
     ui: &mut Ui,
     state: &State,
     active_assignment: &ActiveAssignment,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     ui.horizontal_centered(|ui| {
         let assignment = active_assignment.definition();
@@ -42,7 +42,7 @@ pub fn show_assignment_bar(
             }
             let submit = if done { Button::primary("Submit") } else { Button::secondary("Submit") };
             if active_assignment.can_submit() && submit.show(ui).clicked() {
-                actions.push(UiAction::Open(Some(Over::SubmitAssignment)));
+                actions.push(Action::Open(Some(Over::SubmitAssignment)));
             }
             // Beside a board, the task is always in view.
             let is_task_shown = state.is_board_shown() && !done && !theme::is_touch_mode(ui);
@@ -52,7 +52,7 @@ pub fn show_assignment_bar(
                     || active_assignment.attempt.is_some())
                 && Button::secondary(task_label).show(ui).clicked()
             {
-                actions.push(UiAction::Open(Some(Over::AssignmentInstructions)));
+                actions.push(Action::Open(Some(Over::AssignmentInstructions)));
             }
             show_counters(ui, active_assignment, state.playback.run());
             ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
@@ -106,7 +106,7 @@ pub struct AssignmentForm {
 
 impl AssignmentForm {
     /// Shows the form in which a teacher creates an assignment from the open run.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         ui.label(theme::muted_text(
             ui,
             "Create a link that opens this run at the current time and sets a task. Students submit a link that \
@@ -154,12 +154,12 @@ impl AssignmentForm {
             match self.build_assignment(&state.playback) {
                 Ok(assignment) if copies => {
                     let words = assignment_link_params(&assignment);
-                    actions.push(UiAction::Copy(format!("{}{words}", state.playback.shareable_link())));
-                    actions.push(UiAction::Assign(Some(words)));
-                    actions.push(UiAction::Copied("Link copied to the clipboard"));
+                    actions.push(Action::Copy(format!("{}{words}", state.playback.shareable_link())));
+                    actions.push(Action::Assign(Some(words)));
+                    actions.push(Action::Copied("Link copied to the clipboard"));
                 }
                 Ok(assignment) => match teachers_key::with_new_key(&assignment.text) {
-                    Ok(text) => actions.push(UiAction::Save("assignment.md".to_owned(), text.into_bytes())),
+                    Ok(text) => actions.push(Action::Save("assignment.md".to_owned(), text.into_bytes())),
                     Err(error) => self.error = Some(error),
                 },
                 Err(error) => self.error = Some(error),

@@ -3,7 +3,7 @@
 use actions::icon::Icon;
 use actions::text_format::bind_units;
 use actions::verdict::Verdict;
-use actions::{TestAction, UiAction};
+use actions::{Action, TestAction};
 use drawing::icons;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::{self, Button};
@@ -22,7 +22,7 @@ const ICON_COLUMN_WIDTH: f32 = 24.0;
 const PROGRESS_BAR_HEIGHT: f32 = 4.0;
 
 /// Shows the marks so far, and each test with the controls that run and debug it.
-pub(crate) fn show_list(ui: &mut Ui, state: &State, suite: &TestSuite, actions: &mut Vec<UiAction>) {
+pub(crate) fn show_list(ui: &mut Ui, state: &State, suite: &TestSuite, actions: &mut Vec<Action>) {
     ui.horizontal(|ui| {
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             let (button, action) = match suite.is_running() {

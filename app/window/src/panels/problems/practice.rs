@@ -1,7 +1,7 @@
 //! The parts that all practice problems share: the clues, and the score and debrief after a win.
 
 use actions::verdict::Verdict;
-use actions::{ActionQueue, InternalAction, LessonAction, UiAction, WorkAction};
+use actions::{Action, ActionQueue, InternalAction, LessonAction, WorkAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Id, Ui, accesskit};
@@ -29,8 +29,8 @@ pub(super) fn show_status(ui: &mut Ui, saved: &SavedState, open: &ActiveAssignme
 }
 
 /// Closes the open assignment. A practice problem or a stage gives way to the list that it is on.
-pub(in crate::panels) fn leave(open: &ActiveAssignment, actions: &mut Vec<UiAction>) {
-    actions.push(UiAction::Assign(None));
+pub(in crate::panels) fn leave(open: &ActiveAssignment, actions: &mut Vec<Action>) {
+    actions.push(Action::Assign(None));
     if open.scheme.practice.is_problem() {
         actions.push(Page::problems(open.kind()).open_action());
     } else if open.stage().is_some() {
@@ -40,7 +40,7 @@ pub(in crate::panels) fn leave(open: &ActiveAssignment, actions: &mut Vec<UiActi
 
 /// Tells a newcomer which controls a problem in the workbench needs.
 pub(super) fn show_controls_help(ui: &mut Ui, state: &State, open: &ActiveAssignment) {
-    let partition = sim::Command::Cut { groups: Vec::new(), span: None };
+    let partition = sim::Command::Partition { groups: Vec::new(), span: None };
     let help = match open.kind() {
         _ if !open.scheme.practice.is_problem() => return,
         ProblemKind::FindTheBug => {
@@ -69,9 +69,9 @@ pub(super) fn show_puzzle_attempt(
     ui: &mut Ui,
     state: &State,
     open: &ActiveAssignment,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
-    if open.is_being_graded() || state.working.is_some() {
+    if open.is_being_graded() || state.seek_progress.is_some() {
         return drop(ui.label(theme::body_text("Checking …")));
     }
     let (verdict, heading, resume, restart) = match state.is_puzzle_out_of_time() {
@@ -103,7 +103,7 @@ pub(super) fn show_puzzle_attempt(
     ui.add_space(spacing::STANDARD_GAP);
     ui.horizontal_wrapped(|ui| {
         if resume.show(ui).clicked() {
-            actions.push(UiAction::Open(None));
+            actions.push(Action::Open(None));
         }
         if !open.shows_outside_work() && restart.show(ui).clicked() {
             state.queued_actions.push(InternalAction::Work(WorkAction::Restart));
@@ -184,7 +184,7 @@ pub(in crate::panels) fn show_next_stops(
     ui: &mut Ui,
     routes: Vec<Route>,
     title: &str,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     for (route, stop) in routes::next_stops(routes, title) {
         if widgets::wrapped_link(ui, &format!("Next in “{route}”: {}", stop.title())).clicked() {
@@ -212,7 +212,7 @@ pub(super) fn show_debrief(
     open: &ActiveAssignment,
     (score, violation): (usize, Option<&str>),
     queue: &ActionQueue,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let practice = &open.scheme.practice;
     let heading = widgets::verdict_heading(ui, Verdict::Holds, &describe_score(open, score));
@@ -232,7 +232,7 @@ pub(super) fn show_debrief(
     if let Some(lesson) = practice.lesson.as_deref().and_then(lessons::find) {
         ui.add_space(spacing::TIGHT_GAP);
         if widgets::wrapped_link(ui, &format!("Lesson: {}", lesson.title)).clicked() {
-            actions.extend([UiAction::Open(None), UiAction::Lesson(LessonAction::Begin(lesson.id.clone()))]);
+            actions.extend([Action::Open(None), Action::Lesson(LessonAction::Begin(lesson.id.clone()))]);
         }
     }
     let is_begun = |stop: &Stop| matches!(stop, Stop::Lesson(lesson) if saved.progress.get(&lesson.id).is_some_and(|it| !it.done.is_empty()));
@@ -264,7 +264,7 @@ pub(super) fn show_debrief(
             actions.push(Page::problems(open.kind()).open_action());
         }
         if open.attempt.is_none() && Button::secondary("Look at the run").show(ui).clicked() {
-            actions.push(UiAction::Open(None));
+            actions.push(Action::Open(None));
         }
     });
 }

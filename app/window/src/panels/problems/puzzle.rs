@@ -1,7 +1,7 @@
 //! A puzzle's side column. It shows the task, and docks the selection card so that it does not cover the run.
 
 use actions::verdict::Verdict;
-use actions::{AppPage, InternalAction, Selection, SidePanelTab, UiAction, WorkAction};
+use actions::{Action, AppPage, InternalAction, Selection, SidePanelTab, WorkAction};
 use drawing::theme;
 use drawing::widgets;
 use eframe::egui::{ScrollArea, Ui};
@@ -16,10 +16,10 @@ pub(crate) fn show_column(
     ui: &mut Ui,
     state: &State,
     form: &mut ClientRequestForm,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     // A dialog with the same task may be in front.
-    let Some(open) = state.unsolved_puzzle().filter(|_| state.page.is_none()) else { return };
+    let Some(open) = state.unsolved_puzzle().filter(|_| state.overlay.is_none()) else { return };
     let has_card = state.is_selection_card_shown()
         && matches!(
             state.selection,
@@ -50,7 +50,7 @@ pub(crate) fn show_column(
             practice::show_controls_help(ui, state, open);
         }
         if state.has_editor() && widgets::text_link(ui, "Show the program").clicked() {
-            actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
+            actions.push(Action::ShowTab(SidePanelTab::CodeEditor));
         }
         practice::show_clues(ui, &state.saved, open, &state.queued_actions);
     });
@@ -67,10 +67,10 @@ pub(crate) fn show_board_column(
     ui: &mut Ui,
     state: &State,
     open: &ActiveAssignment,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     // A dialog with the same task may be in front.
-    if state.page == Some(AppPage::AssignmentInstructions) && !open.is_passed() {
+    if state.overlay == Some(AppPage::AssignmentInstructions) && !open.is_passed() {
         return;
     }
     theme::keep_scroll_bars_visible(ui);

@@ -2,7 +2,7 @@
 
 use actions::text_format::bind_units;
 use actions::within::Within;
-use actions::{AppPage, InternalAction, UiAction, WorkAction};
+use actions::{Action, AppPage, InternalAction, WorkAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Id, Key, Ui};
@@ -14,7 +14,7 @@ use super::linked_work::show_assignment_notice;
 use lessons::assignment::format::scheme::describe_points;
 
 /// Shows the open assignment: its task, its requirements and a list of the requirements that are not met yet.
-pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let Some(open) = &state.assignment else { return };
     let style = if open.has_long_handout() { theme::title_text } else { theme::heading_text };
     ui.label(style(open.definition().title.as_str()));
@@ -80,7 +80,7 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<UiActi
     }
     show_exercises(ui, open, actions);
     if is_run_done && Button::primary("Submit").show(ui).clicked() {
-        actions.push(UiAction::Open(Some(AppPage::SubmitAssignment)));
+        actions.push(Action::Open(Some(AppPage::SubmitAssignment)));
     }
 }
 
@@ -91,9 +91,9 @@ fn show_restart_link(ui: &mut Ui, state: &State) {
 }
 
 /// Shows “Start”, and offers a stage of the project the learner's files from the stage before it.
-fn show_start_buttons(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_start_buttons(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let Some(carried) = run::on_demand::call(|| state.files_to_carry_forward()) else {
-        return actions.extend(Button::primary("Start").show(ui).clicked().then_some(UiAction::Open(None)));
+        return actions.extend(Button::primary("Start").show(ui).clicked().then_some(Action::Open(None)));
     };
     let (names, number) = (sim::kit::join_as_prose_list(&carried.names), carried.from.number);
     ui.label(theme::muted_text(ui, format!("You can continue with your {names} from stage {number}.")));
@@ -102,7 +102,7 @@ fn show_start_buttons(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
             state.queued_actions.push(InternalAction::Work(WorkAction::CarryFilesForward));
         }
         if Button::secondary("Use the starter code").show(ui).clicked() {
-            actions.push(UiAction::Open(None));
+            actions.push(Action::Open(None));
         }
     });
 }
@@ -133,7 +133,7 @@ pub(super) fn show_task_text(ui: &mut Ui, open: &ActiveAssignment, playback: &ru
 }
 
 /// Asks for the ID that selects the student's variant.
-fn ask_for_student(ui: &mut Ui, state: &State, open: &ActiveAssignment, actions: &mut Vec<UiAction>) {
+fn ask_for_student(ui: &mut Ui, state: &State, open: &ActiveAssignment, actions: &mut Vec<Action>) {
     ui.label(theme::body_text(
         "Your ID selects your variant of this assignment. Enter the username or email address that your course knows you \
          by. Only work on your own variant counts, so check the spelling.",
@@ -147,13 +147,13 @@ fn ask_for_student(ui: &mut Ui, state: &State, open: &ActiveAssignment, actions:
     let is_valid = student.split_whitespace().count() == 1;
     let button = ui.add_enabled_ui(is_valid, |ui| Button::primary("Open my variant").show(ui)).inner;
     if is_valid && (button.clicked() || is_entered) {
-        actions.push(UiAction::OpenText(format!("#{}", open.link_param_for(&student, &[]))));
+        actions.push(Action::OpenText(format!("#{}", open.link_param_for(&student, &[]))));
     }
     ui.data_mut(|data| data.insert_temp(id, student));
 }
 
 /// Shows the exercises without marking them, because a student could otherwise try every answer.
-fn show_exercises(ui: &mut Ui, open: &ActiveAssignment, actions: &mut Vec<UiAction>) {
+fn show_exercises(ui: &mut Ui, open: &ActiveAssignment, actions: &mut Vec<Action>) {
     let Some(student) = &open.scheme.student else { return };
     let mut answers = open.scheme.answers.clone();
     for (number, ((points, exercise), answer)) in (1..).zip(open.exercises.iter().zip(&mut answers)) {
@@ -179,7 +179,7 @@ fn show_exercises(ui: &mut Ui, open: &ActiveAssignment, actions: &mut Vec<UiActi
         ));
     }
     if answers != open.scheme.answers {
-        actions.push(UiAction::Assign(Some(open.link_param_for(student, &answers))));
+        actions.push(Action::Assign(Some(open.link_param_for(student, &answers))));
     }
 }
 
@@ -204,7 +204,7 @@ fn show_marks(ui: &mut Ui, state: &State) {
 }
 
 /// Shows the submission link, and says what to do with it.
-fn show_link(ui: &mut Ui, state: &State, link: &str, actions: &mut Vec<UiAction>) {
+fn show_link(ui: &mut Ui, state: &State, link: &str, actions: &mut Vec<Action>) {
     let label = "Copy submission link";
     let (instruction, copy) = if state.collects {
         ("You can also copy this link, and hand it in yourself.", Button::secondary(label))
@@ -217,8 +217,8 @@ fn show_link(ui: &mut Ui, state: &State, link: &str, actions: &mut Vec<UiAction>
     ui.label(theme::body_text(instruction));
     widgets::text_field(ui, &mut link.to_owned(), "", "Submission link");
     if copy.show(ui).clicked() {
-        actions.push(UiAction::Copy(link.to_owned()));
-        actions.push(UiAction::Copied("Link copied. Paste it wherever you submit your work."));
+        actions.push(Action::Copy(link.to_owned()));
+        actions.push(Action::Copied("Link copied. Paste it wherever you submit your work."));
     }
 
     let note = match state.test_suite() {
@@ -240,7 +240,7 @@ pub struct SubmissionPage {
 impl SubmissionPage {
     /// Shows the page on which a student submits an assignment. It gives a link that replays the student's solution, as text and
     /// as a QR code. It also has a send button if the teacher's server accepts submissions.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         if let Some(open) = &state.assignment {
             if open.shows_outside_work() {
                 show_assignment_notice(ui, &state.saved, open, &state.queued_actions);
@@ -258,11 +258,11 @@ impl SubmissionPage {
         self.show_qr_code(ui, link);
     }
 
-    fn show_send_form(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    fn show_send_form(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let student = state.assignment.as_ref().and_then(|open| open.scheme.student.as_ref());
         if let Some(student) = student.filter(|_| state.collects) {
             if Button::primary("Send to your teacher").show(ui).clicked() {
-                actions.push(UiAction::HandIn(student.clone()));
+                actions.push(Action::HandIn(student.clone()));
             }
             widgets::full_width_separator(ui);
         } else if state.collects {
@@ -282,7 +282,7 @@ impl SubmissionPage {
             let named = !self.student_name.trim().is_empty();
             let send = ui.add_enabled_ui(named, |ui| Button::primary("Send to your teacher").show(ui)).inner;
             if send.clicked() {
-                actions.push(UiAction::HandIn(self.student_name.trim().to_owned()));
+                actions.push(Action::HandIn(self.student_name.trim().to_owned()));
             }
             widgets::full_width_separator(ui);
         }

@@ -1,7 +1,7 @@
 //! The menu of a run's branches, where the user can switch to, rename, compare or delete a branch.
 
 use actions::icon::Icon;
-use actions::{RunEdit, UiAction, WhatIfAnalysisAction};
+use actions::{Action, RunEdit, WhatIfAnalysisAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Key, Popup, PopupCloseBehavior, ScrollArea, Ui};
@@ -27,7 +27,7 @@ struct PendingRename {
 impl BranchMenu {
     /// Shows a button that opens the list of the run's branches (its alternative versions). Shows nothing if there is only one
     /// branch.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let branches = state.playback.branches();
         if branches.len() < 2 {
             self.pending_rename = None;
@@ -48,13 +48,7 @@ impl BranchMenu {
         });
     }
 
-    fn show_branch_row(
-        &mut self,
-        ui: &mut Ui,
-        playback: &Playback,
-        index: usize,
-        actions: &mut Vec<UiAction>,
-    ) {
+    fn show_branch_row(&mut self, ui: &mut Ui, playback: &Playback, index: usize, actions: &mut Vec<Action>) {
         let branch = &playback.branches()[index];
         if let Some(PendingRename { mut new_name, wants_focus, .. }) =
             self.pending_rename.take_if(|rename| rename.branch_index == index)
@@ -65,7 +59,7 @@ impl BranchMenu {
             }
             let done = Button::secondary("Save name").show(ui).clicked();
             if done || field.lost_focus() && ui.input(|input| input.key_pressed(Key::Enter)) {
-                actions.push(UiAction::Edit(RunEdit::NameBranch(index, new_name)));
+                actions.push(Action::Edit(RunEdit::NameBranch(index, new_name)));
             } else {
                 self.pending_rename =
                     Some(PendingRename { branch_index: index, new_name, wants_focus: false });
@@ -82,7 +76,7 @@ impl BranchMenu {
                 None => "The original run".to_owned(),
             };
             if row.tooltip(&tip).show(ui).clicked() && !current {
-                actions.push(UiAction::Edit(RunEdit::Branch(index)));
+                actions.push(Action::Edit(RunEdit::Branch(index)));
                 ui.close();
             }
             if widgets::text_link(ui, "Rename").on_hover_text(format!("Rename “{}”", branch.name)).clicked()
@@ -100,10 +94,10 @@ impl BranchMenu {
                 .on_hover_text("Show where this branch diverges from the current one")
                 .clicked()
             {
-                actions.push(UiAction::Futures(WhatIfAnalysisAction::Compare(Some(index))));
+                actions.push(Action::WhatIf(WhatIfAnalysisAction::Compare(Some(index))));
             }
             if widgets::icon_button(ui, Icon::Close, &format!("Delete {}", branch.name), "").clicked() {
-                actions.push(UiAction::Edit(RunEdit::ForgetBranch(index)));
+                actions.push(Action::Edit(RunEdit::ForgetBranch(index)));
             }
         });
     }
@@ -111,7 +105,7 @@ impl BranchMenu {
 
 /// Shows the first event at which the current branch of the run differs from the branch that the user chose to compare it with.
 /// Shows nothing if no comparison is active.
-fn show_branch_divergence(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_branch_divergence(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let Some((name, difference)) = state.branch_comparison_status() else { return };
     widgets::full_width_separator(ui);
     let Some(difference) = difference else {
@@ -126,11 +120,11 @@ fn show_branch_divergence(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction
     ui.add_space(spacing::TIGHT_GAP);
     ui.horizontal_wrapped(|ui| {
         if Button::primary("Go to the first difference").show(ui).clicked() {
-            actions.push(UiAction::ShowEvent(difference.event));
+            actions.push(Action::ShowEvent(difference.event));
             ui.close();
         }
         if Button::secondary("Stop comparing").show(ui).clicked() {
-            actions.push(UiAction::Futures(WhatIfAnalysisAction::Compare(None)));
+            actions.push(Action::WhatIf(WhatIfAnalysisAction::Compare(None)));
         }
     });
 }

@@ -1,7 +1,7 @@
 //! The row above the canvas: a chip for each active fault with a button that heals it, the branch menu and Undo.
 
-use actions::command::Command as Key;
-use actions::{Selection, UiAction};
+use actions::command::MenuCommand;
+use actions::{Action, Selection};
 use drawing::theme;
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Layout, Popup, Role, Ui};
@@ -27,7 +27,7 @@ pub fn show_status_chip_row(
     ui: &mut Ui,
     state: &State,
     branch_menu: &mut BranchMenu,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let faults = visible_faults(state);
     let (has_two_rows, mut shown) = (ui.available_height() >= 2.0 * theme::control_height(ui), 0);
@@ -70,7 +70,7 @@ pub fn show_status_chip_row(
 }
 
 /// Shows the chips alone, in one row.
-pub(crate) fn show_fault_chips(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub(crate) fn show_fault_chips(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     show_chips_that_fit(ui, &visible_faults(state), 0, true, 0.0, actions);
 }
 
@@ -85,17 +85,17 @@ fn is_free_play(state: &State) -> bool {
     state.lesson.is_none() && state.assignment.is_none()
 }
 
-fn show_search_button(ui: &mut Ui, actions: &mut Vec<UiAction>) {
+fn show_search_button(ui: &mut Ui, actions: &mut Vec<Action>) {
     if Button::secondary("Break it for me").show(ui).clicked() {
         actions.extend(actions::BREAK_IT);
     }
 }
 
-fn show_point_of_view_chip(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_point_of_view_chip(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let Some(actor) = state.point_of_view_actor() else { return };
     let text = format!("showing only what {} can know", state.actor_display_name(actor));
     if widgets::fault_chip(ui, &text, "show all", ui.available_width()).mend.clicked() {
-        actions.push(UiAction::Window(Key::ToggleNodePointOfView));
+        actions.push(Action::Menu(MenuCommand::ToggleNodePointOfView));
     }
 }
 
@@ -107,7 +107,7 @@ fn show_chips_that_fit(
     mut next: usize,
     is_last_row: bool,
     margin: f32,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) -> usize {
     while let Some(fault) = faults.get(next) {
         let reserved = match &faults[next + 1..] {
@@ -144,37 +144,37 @@ fn show_chips_that_fit(
 
 /// Describes a fault. A partition is put into words, because a learner may not know the notation of its command.
 fn chip_text(fault: &ActiveFault) -> String {
-    let Command::Mend(Some(partition)) = &fault.mend else { return fault.text.clone() };
+    let Command::Reconnect(Some(partition)) = &fault.mend else { return fault.text.clone() };
     let list = |side: &[ActorSelector]| Vec::from_iter(side.iter().map(ToString::to_string)).join(", ");
     match &**partition {
-        Command::Cut { groups, .. } => match &groups[..] {
+        Command::Partition { groups, .. } => match &groups[..] {
             [one, other] => format!("{} cannot reach {}", list(one), list(other)),
             _ => format!("partition: {}", fault.text),
         },
-        Command::CutOneWay { from, to, .. } => format!("{} cannot send to {}", list(from), list(to)),
+        Command::PartitionOneWay { from, to, .. } => format!("{} cannot send to {}", list(from), list(to)),
         _ => fault.text.clone(),
     }
 }
 
-fn show_fault_chip(ui: &mut Ui, fault: &ActiveFault, max_width: f32, actions: &mut Vec<UiAction>) {
+fn show_fault_chip(ui: &mut Ui, fault: &ActiveFault, max_width: f32, actions: &mut Vec<Action>) {
     let chip = widgets::fault_chip(ui, &chip_text(fault), fault.verb, max_width);
     // The button is named after its command, which reads better than a verb before a sentence.
     widgets::set_accessible_name(ui, &chip.mend, Role::Button, &format!("{} {}", fault.verb, fault.text));
     if chip.mend.clicked() {
-        actions.push(UiAction::Mend(fault.mend.clone()));
+        actions.push(Action::Do(fault.mend.clone()));
     }
     if chip.mend.hovered() {
-        actions.push(UiAction::Preview(Some(fault.mend.clone())));
+        actions.push(Action::Preview(Some(fault.mend.clone())));
     }
     if let (true, Some([actor])) = (chip.body.clicked(), fault.sides.first().map(Vec::as_slice)) {
-        actions.push(UiAction::Select(Selection::Actor(*actor)));
+        actions.push(Action::Select(Selection::Actor(*actor)));
     }
 }
 
-pub(super) fn show_undo_button(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+pub(super) fn show_undo_button(ui: &mut Ui, playback: &Playback, actions: &mut Vec<Action>) {
     let Some(what) = playback.next_undo_label() else { return };
     let tip = format!("Undo “{what}”. The current run is kept as a branch.");
     if Button::secondary("Undo").tooltip(&tip).show(ui).clicked() {
-        actions.push(UiAction::Window(Key::Undo));
+        actions.push(Action::Menu(MenuCommand::Undo));
     }
 }

@@ -1,6 +1,6 @@
 //! The "Send a request" panel, where the learner picks a client and an operation and sends a request manually.
 
-use actions::UiAction;
+use actions::Action;
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Key, Popup, Ui};
@@ -46,7 +46,7 @@ impl Suggestion {
         let lesson = state.lesson.as_ref().filter(|open| open.phase() != lessons::StepPhase::Done)?;
         let requests = lesson.session().unsent_requests(&state.playback);
         let suggestions = requests.iter().filter_map(|(command, text)| {
-            let sim::Command::Verb { verb, who, .. } = command else { return None };
+            let sim::Command::LabCommand { verb, who, .. } = command else { return None };
             let spec = state.lab().verbs().iter().find(|spec| spec.client && *spec.name == **verb)?;
             let words: Vec<&str> = text.split_whitespace().skip(2).collect();
             Some(Self { verb: spec.name, client: who.actor()?, arguments: words.join(" ") })
@@ -87,7 +87,7 @@ impl ClientRequestForm {
     }
 
     /// Shows the "Send a request" form, in which the learner picks a client and an operation to send.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let Self { client_index, operation_type_index, arguments, error, wants_focus, suggested, .. } = self;
         widgets::heading(ui, 2, theme::title_text("Send a request"));
         ui.label(theme::secondary_text(ui, "Act as a client and send a request at the current time."));
@@ -155,7 +155,7 @@ impl ClientRequestForm {
         ui: &mut Ui,
         state: &State,
         actor: ActorId,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let (playback, run_index) = (&state.playback, state.run_navigation_index());
         if self.run_index != run_index {
@@ -187,7 +187,7 @@ impl ClientRequestForm {
         if self.example_of.replace((actor, verb.name)) != Some((actor, verb.name)) {
             // Writes of the same value could not be told apart.
             let sent = playback.run().commands.iter().filter(
-                |it| matches!(&it.command, sim::Command::Verb { verb: own, .. } if **own == *verb.name),
+                |it| matches!(&it.command, sim::Command::LabCommand { verb: own, .. } if **own == *verb.name),
             );
             let value = EXAMPLE_VALUES[sent.count() % EXAMPLE_VALUES.len()];
             self.arguments = match &suggestion {
@@ -256,7 +256,7 @@ fn describe_last_result(playback: &Playback, actor: &ActorView) -> Option<String
 /// Replaces the key in a request's `usage` with the one that the learner last wrote, so that a read finds that write.
 fn with_last_written_key(usage: &str, playback: &Playback) -> String {
     let keys = playback.run().commands.iter().rev().find_map(|timed| {
-        let sim::Command::Verb { verb, words, .. } = &timed.command else { return None };
+        let sim::Command::LabCommand { verb, words, .. } = &timed.command else { return None };
         let spec = playback.lab().verbs().iter().find(|it| it.client && *it.name == **verb)?;
         Some((spec.usage.split(' ').nth(2)?.split_once('=')?.0, words.first()?.split_once('=')?.0))
     });
@@ -295,15 +295,15 @@ const SEND_BUTTON_WIDTH: f32 = 84.0;
 fn send_request(
     playback: &Playback,
     (verb, client, arguments): (&str, ActorId, &str),
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) -> Result<(), String> {
     let text = format!("{verb} {client} {}", arguments.trim());
     let mut command = sim::command::parse_command(text.trim()).map_err(|error| error.to_string())?;
     playback.lab().names().resolve_aliases(&mut command);
     playback.validate_command(&command).map_err(|error| error.to_string())?;
-    actions.push(UiAction::Do(command));
+    actions.push(Action::Do(command));
     if playback.view().actor(client).is_some_and(|it| it.waiting.is_some()) {
-        actions.push(UiAction::Say(format!(
+        actions.push(Action::Toast(format!(
             "{client} is waiting for a response, and will send this request afterwards"
         )));
     }
@@ -346,8 +346,8 @@ mod tests {
             let mut state = State::at_welcome_screen(Default::default());
             state.playback = with_a_write_and_a_read();
             state.playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(3_000)));
-            state.apply_action(UiAction::Select(Selection::Actor(observer)));
-            state.apply_action(UiAction::Window(actions::command::Command::ToggleNodePointOfView));
+            state.apply_action(Action::Select(Selection::Actor(observer)));
+            state.apply_action(Action::Menu(actions::command::MenuCommand::ToggleNodePointOfView));
             assert_eq!(state.point_of_view_actor(), Some(observer));
             visible_last_result(&state, state.playback.view().actor(client).unwrap()).is_some()
         });

@@ -1,7 +1,7 @@
 //! The list of a run's commands, where each command can be edited, disabled, reordered or deleted.
 
 use actions::icon::Icon;
-use actions::{RunEdit, UiAction};
+use actions::{Action, RunEdit};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Key, ScrollArea, Ui};
@@ -24,7 +24,7 @@ pub struct CommandListPanel {
 
 impl CommandListPanel {
     /// Shows the editable list of the run's timed commands.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         widgets::heading(ui, 2, theme::title_text("Commands"));
         ui.label(theme::secondary_text(ui, "The faults and requests in this run, in chronological order."));
         ui.add_space(spacing::STANDARD_GAP);
@@ -55,7 +55,7 @@ impl CommandListPanel {
         playback: &Playback,
         index: usize,
         (timed, is_move): (&TimedCommand, bool),
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         if matches!(&self.line_being_edited, Some((place, ..)) if *place == index) {
             return self.show_command_editor(ui, playback, actions);
@@ -69,10 +69,9 @@ impl CommandListPanel {
             let check = ui.add(eframe::egui::Checkbox::without_text(&mut on));
             let check = eframe::egui::Response::accessible_name(check, name);
             if check.on_hover_text("Enable or disable this command without deleting it").changed() {
-                actions
-                    .push(UiAction::Edit(RunEdit::Commands(sorted_commands_after_edit(commands, |list| {
-                        list[index].disabled = !on
-                    }))));
+                actions.push(Action::Edit(RunEdit::Commands(sorted_commands_after_edit(commands, |list| {
+                    list[index].disabled = !on
+                }))));
             }
             let words = theme::mono_text(text.clone());
             let words =
@@ -114,7 +113,7 @@ impl CommandListPanel {
             if index > 0
                 && widgets::icon_button(ui, Icon::ArrowUp, &format!("Move earlier: {text}"), "").clicked()
             {
-                actions.push(UiAction::Edit(RunEdit::Commands(with_commands_swapped(
+                actions.push(Action::Edit(RunEdit::Commands(with_commands_swapped(
                     commands,
                     index - 1,
                     index,
@@ -123,25 +122,24 @@ impl CommandListPanel {
             if index + 1 < commands.len()
                 && widgets::icon_button(ui, Icon::ArrowDown, &format!("Move later: {text}"), "").clicked()
             {
-                actions.push(UiAction::Edit(RunEdit::Commands(with_commands_swapped(
+                actions.push(Action::Edit(RunEdit::Commands(with_commands_swapped(
                     commands,
                     index,
                     index + 1,
                 ))));
             }
             if widgets::icon_button(ui, Icon::Flag, &format!("Go to {text}"), "").clicked() {
-                actions.push(UiAction::Seek(timed.at));
+                actions.push(Action::Seek(timed.at));
             }
             if widgets::icon_button(ui, Icon::Close, &format!("Delete {text}"), "").clicked() {
-                actions
-                    .push(UiAction::Edit(RunEdit::Commands(sorted_commands_after_edit(commands, |list| {
-                        drop(list.remove(index))
-                    }))));
+                actions.push(Action::Edit(RunEdit::Commands(sorted_commands_after_edit(commands, |list| {
+                    drop(list.remove(index))
+                }))));
             }
         });
     }
 
-    fn show_command_editor(&mut self, ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+    fn show_command_editor(&mut self, ui: &mut Ui, playback: &Playback, actions: &mut Vec<Action>) {
         let Some((index, mut text, mut parse_error)) = self.line_being_edited.take() else {
             return;
         };
@@ -166,7 +164,7 @@ impl CommandListPanel {
                             Some(old) => *old = TimedCommand { disabled: old.disabled, ..timed },
                             None => list.push(timed),
                         });
-                        actions.push(UiAction::Edit(RunEdit::Commands(edited)));
+                        actions.push(Action::Edit(RunEdit::Commands(edited)));
                         keep = false;
                     }
                     Err(error) => parse_error = Some(error),

@@ -1,7 +1,7 @@
 //! The buttons and menus that inject a fault into a node or a client, or fire its timer.
 
-use actions::UiAction;
-use actions::command::Command as Key;
+use actions::Action;
+use actions::command::MenuCommand;
 use drawing::shortcuts::shortcut_label;
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
@@ -14,13 +14,13 @@ use state::State;
 use state::workbench::faults::toggle_fault_command;
 use state::workbench::faults::{self, FaultMenuItem};
 
-const FAULT_BUTTON_COMMANDS: &[Key] = &[
-    Key::CrashNode,
-    Key::PauseNode,
-    Key::PartitionNodes,
-    Key::SlowDownNode,
-    Key::InjectClockFault,
-    Key::InjectDiskFault,
+const FAULT_BUTTON_COMMANDS: &[MenuCommand] = &[
+    MenuCommand::CrashNode,
+    MenuCommand::PauseNode,
+    MenuCommand::PartitionNodes,
+    MenuCommand::SlowDownNode,
+    MenuCommand::InjectClockFault,
+    MenuCommand::InjectDiskFault,
 ];
 
 /// The labs' commands that start a spare node and make it a member of the cluster.
@@ -35,23 +35,23 @@ pub(super) fn show_fault_buttons(
     state: &State,
     actor: &ActorView,
     is_compact: bool,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     // Starting a spare node would not make it a member, and most faults need a running node.
     if let Some(FaultMenuItem { label, command }) = join_item(state, actor) {
         if Button::secondary(&label).full_width().show(ui).clicked() {
-            actions.push(UiAction::Do(command));
+            actions.push(Action::Do(command));
         }
         let start = Command::Restart(faults::actor_selector(actor.id));
         let mut others = vec![FaultMenuItem { label: "Start without joining".to_owned(), command: start }];
         let cut = faults::toggle_partition_command(&[actor.id], state.playback.view());
-        let label = if matches!(cut, Command::Mend(_)) { "Reconnect" } else { "Partition" };
+        let label = if matches!(cut, Command::Reconnect(_)) { "Reconnect" } else { "Partition" };
         others.push(FaultMenuItem { label: label.to_owned(), command: cut });
         return show_more_button(ui, state, others, actions);
     }
 
     let gap = spacing::STANDARD_GAP;
-    let keys: Vec<Key> = FAULT_BUTTON_COMMANDS
+    let keys: Vec<MenuCommand> = FAULT_BUTTON_COMMANDS
         .iter()
         .copied()
         .filter(|key| {
@@ -71,10 +71,10 @@ pub(super) fn show_fault_buttons(
                     show_fault_button(ui, state, actor, (*key, is_compact), actions)
                 });
                 match key {
-                    Key::InjectClockFault => {
+                    MenuCommand::InjectClockFault => {
                         attach_fault_menu(&inner.inner, faults::clock_fault_menu(actor.id), state, actions)
                     }
-                    Key::InjectDiskFault => {
+                    MenuCommand::InjectDiskFault => {
                         attach_fault_menu(&inner.inner, faults::disk_fault_menu(actor.id), state, actions)
                     }
                     _ => {}
@@ -102,7 +102,7 @@ pub(super) fn show_fault_buttons(
                 .inner
                 .clicked()
             {
-                actions.push(UiAction::Do(command));
+                actions.push(Action::Do(command));
             }
             if shares_row {
                 show_more_faults_button(ui, state, actor.id, actions);
@@ -122,7 +122,7 @@ fn join_item(state: &State, actor: &ActorView) -> Option<FaultMenuItem> {
         return None;
     }
     faults::advanced_actor_fault_menu(actor.id, state.lab()).into_iter().find(|item| {
-        matches!(&item.command, Command::Verb { verb, .. } if JOIN_COMMANDS.contains(&&**verb))
+        matches!(&item.command, Command::LabCommand { verb, .. } if JOIN_COMMANDS.contains(&&**verb))
             && state.offers_command(&item.command)
     })
 }
@@ -130,7 +130,7 @@ fn join_item(state: &State, actor: &ActorView) -> Option<FaultMenuItem> {
 /// The entry that fires the first of the lab's timers, such as Raft's election timer, if that timer is running on `actor`.
 fn main_timer(ui: &Ui, state: &State, actor: ActorId) -> Option<FaultMenuItem> {
     let view = state.playback.view().actor(actor)?;
-    let command = toggle_fault_command(Key::FireTimer, view, state.lab())?;
+    let command = toggle_fault_command(MenuCommand::FireTimer, view, state.lab())?;
     let timer = *state.lab().timers().first()?;
     let title = state.lab().names().title(NameKind::Timer, timer);
     (state.offers_command(&command) && is_timer_running(ui, state, view, timer))
@@ -163,7 +163,7 @@ fn is_timer_running(ui: &Ui, state: &State, actor: &ActorView, timer: &str) -> b
     is_running
 }
 
-fn show_more_faults_button(ui: &mut Ui, state: &State, actor: ActorId, actions: &mut Vec<UiAction>) {
+fn show_more_faults_button(ui: &mut Ui, state: &State, actor: ActorId, actions: &mut Vec<Action>) {
     let mut others = faults::advanced_actor_fault_menu(actor, state.lab());
     if let Some(timer) = main_timer(ui, state, actor) {
         others.retain(|item| item.command != timer.command);
@@ -171,7 +171,7 @@ fn show_more_faults_button(ui: &mut Ui, state: &State, actor: ActorId, actions: 
     show_more_button(ui, state, others, actions);
 }
 
-fn show_more_button(ui: &mut Ui, state: &State, others: Vec<FaultMenuItem>, actions: &mut Vec<UiAction>) {
+fn show_more_button(ui: &mut Ui, state: &State, others: Vec<FaultMenuItem>, actions: &mut Vec<Action>) {
     if others.iter().any(|item| state.offers_command(&item.command)) {
         let more = Button::secondary("More …").tooltip("More faults and actions").full_width().show(ui);
         attach_fault_menu(&more, others, state, actions);
@@ -179,31 +179,32 @@ fn show_more_button(ui: &mut Ui, state: &State, others: Vec<FaultMenuItem>, acti
 }
 
 /// Shows a button for each of the lab's own faults that acts on a client, such as a surge of requests.
-fn show_client_fault_buttons(ui: &mut Ui, playback: &Playback, client: ActorId, actions: &mut Vec<UiAction>) {
+fn show_client_fault_buttons(ui: &mut Ui, playback: &Playback, client: ActorId, actions: &mut Vec<Action>) {
     for class in playback.lab().faults(playback.parameters()) {
         if let sim::lab::FaultClass::Verb(example) = class
-            && let Ok(Command::Verb { verb, who: sim::command::ActorSelector::Actor(target), words }) =
+            && let Ok(Command::LabCommand { verb, who: sim::command::ActorSelector::Actor(target), words }) =
                 sim::command::parse_command(example)
             && target.is_client()
         {
             let names = playback.lab().names();
             let title = sim::kit::capitalized(&names.title(sim::names::NameKind::LabCommand, &verb));
-            let command = Command::Verb { verb, who: sim::command::ActorSelector::Actor(client), words };
+            let command =
+                Command::LabCommand { verb, who: sim::command::ActorSelector::Actor(client), words };
             if Button::secondary(&title)
                 .tooltip(&names.format_with_aliases(&command))
                 .full_width()
                 .show(ui)
                 .clicked()
             {
-                actions.push(UiAction::Do(command));
+                actions.push(Action::Do(command));
             }
         }
     }
 }
 
-fn fault_command_for_shortcut(key: Key, playback: &Playback, actor: &ActorView) -> Option<Command> {
+fn fault_command_for_shortcut(key: MenuCommand, playback: &Playback, actor: &ActorView) -> Option<Command> {
     match key {
-        Key::PartitionNodes => Some(faults::toggle_partition_command(&[actor.id], playback.view())),
+        MenuCommand::PartitionNodes => Some(faults::toggle_partition_command(&[actor.id], playback.view())),
         _ => toggle_fault_command(key, actor, playback.lab()),
     }
 }
@@ -212,15 +213,15 @@ fn show_fault_button(
     ui: &mut Ui,
     state: &State,
     actor: &ActorView,
-    (key, is_compact): (Key, bool),
-    actions: &mut Vec<UiAction>,
+    (key, is_compact): (MenuCommand, bool),
+    actions: &mut Vec<Action>,
 ) -> Response {
     let command = fault_command_for_shortcut(key, &state.playback, actor);
-    let mends = matches!(&command, Some(Command::Mend(_)));
+    let mends = matches!(&command, Some(Command::Reconnect(_)));
     let label = if mends { "Reconnect" } else { faults::fault_button_label(key, actor) };
     let shown_key =
         if state.saved.preferences.letter_keys { shortcut_label(ui.ctx(), key) } else { String::new() };
-    let opens_menu = matches!(key, Key::InjectClockFault | Key::InjectDiskFault);
+    let opens_menu = matches!(key, MenuCommand::InjectClockFault | MenuCommand::InjectDiskFault);
     let response = match is_compact {
         true => Button::secondary(label).tooltip(key.entry().tooltip).full_width().show(ui),
         false => widgets::shortcut_button(ui, label, &shown_key, key.entry().tooltip),
@@ -230,9 +231,9 @@ fn show_fault_button(
         let has_moved = ui
             .input(|input| input.pointer.time_since_last_movement() < input.pointer.time_since_last_click());
         if response.clicked() {
-            actions.push(UiAction::Do(command));
+            actions.push(Action::Do(command));
         } else if response.hovered() && has_moved || response.has_focus() {
-            actions.push(UiAction::Preview(Some(command)));
+            actions.push(Action::Preview(Some(command)));
         }
     }
     response
@@ -243,7 +244,7 @@ fn attach_fault_menu(
     button: &Response,
     choices: Vec<FaultMenuItem>,
     state: &State,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let entries = |ui: &mut Ui| {
         for FaultMenuItem { label, command } in
@@ -252,10 +253,10 @@ fn attach_fault_menu(
             let allowed = state.playback.validate_command(&command).is_ok();
             let entry = ui.add_enabled(allowed, eframe::egui::Button::new(label));
             if entry.clicked() {
-                actions.push(UiAction::Do(command));
+                actions.push(Action::Do(command));
                 ui.close();
             } else if entry.hovered() {
-                actions.push(UiAction::Preview(Some(command)));
+                actions.push(Action::Preview(Some(command)));
             }
         }
     };

@@ -1,8 +1,8 @@
 //! The inspector: details of the selection, the faults that apply to it and its causes.
 
-use actions::command::Command as Key;
+use actions::command::MenuCommand;
 use actions::number_format::format_grouped_digits;
-use actions::{DebugAction, DebugCommand, Selection, UiAction, ValuesAction};
+use actions::{Action, DebugAction, DebugCommand, Selection, ValuesAction};
 use drawing::canvas::nodes::role_with_article;
 use drawing::shortcuts::shortcut_label;
 use drawing::theme::{self, FontWeight, NodeRole, TextSize, spacing};
@@ -45,7 +45,7 @@ type CausalChainCacheKey = (EventId, RunPosition);
 impl Inspector {
     /// Shows the details of whatever is selected, such as an actor, a message or an event. If nothing is selected, describes the
     /// lab and lists its actors.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         self.scroll_to_new_selection(ui, &state.selection);
         match &state.selection {
             Selection::None if state.why.is_some() => {}
@@ -91,7 +91,7 @@ impl Inspector {
 
     /// Shows the chain of causes that led to an event: the one in `state.why` or, failing that, the selected one. For a selected
     /// actor, the chain explains how the actor reached its current role or status.
-    fn show_causal_chain(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    fn show_causal_chain(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let Some((question, event)) = why_question_for_selection(state) else { return };
         // For an actor rather than an event, the answer refers to the current time.
         let actor = match &state.selection {
@@ -140,8 +140,8 @@ impl Inspector {
             let reasons = self.rule_firings_per_cause.get(index).map_or(&[][..], Vec::as_slice);
             let note = step.note.as_deref().filter(|_| reasons.is_empty());
             if row.on_hover_text(note.unwrap_or("Go to this event and show its causes")).clicked() {
-                actions.push(UiAction::ShowEvent(step.event));
-                actions.push(UiAction::OpenWhy(step.event));
+                actions.push(Action::ShowEvent(step.event));
+                actions.push(Action::OpenWhy(step.event));
             }
             // The selected event's own rules are shown in full above.
             for firing in reasons.iter().filter(|firing| Some(firing.event) != selected) {
@@ -158,7 +158,7 @@ impl Inspector {
             ui.label(theme::secondary_text(ui, "Rewind to just before:"));
             for step in steps {
                 if ui.button(step.sentence.as_str()).clicked() {
-                    actions.push(UiAction::Seek(state.playback.position_before_event(step.event)));
+                    actions.push(Action::Seek(state.playback.position_before_event(step.event)));
                     ui.close();
                 }
             }
@@ -304,7 +304,7 @@ fn show_actor_details(
     state: &State,
     actor: &ActorView,
     form: &mut ClientRequestForm,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let name = state.actor_display_name(actor.id);
     let headline = actor_state_summary(&state.playback, actor).unwrap_or_else(|| name.clone());
@@ -349,23 +349,23 @@ pub(super) fn has_values_in_debugger(state: &State, actor: ActorId) -> bool {
 
 /// Shows the button that switches between the view of the whole cluster and `actor`'s point of view, which shows only what that
 /// actor could know. Shows nothing while another actor's point of view is active.
-fn show_node_knowledge_toggle(ui: &mut Ui, state: &State, actor: ActorId, actions: &mut Vec<UiAction>) {
+fn show_node_knowledge_toggle(ui: &mut Ui, state: &State, actor: ActorId, actions: &mut Vec<Action>) {
     let label = match state.point_of_view_actor() {
         None => format!("What can {} know?", state.actor_display_name(actor)),
         Some(of) if of == actor => "Show the whole cluster".to_owned(),
         Some(_) => return,
     };
     if Button::secondary(&label)
-        .tooltip(Key::ToggleNodePointOfView.entry().tooltip)
+        .tooltip(MenuCommand::ToggleNodePointOfView.entry().tooltip)
         .full_width()
         .show(ui)
         .clicked()
     {
-        actions.push(UiAction::Window(Key::ToggleNodePointOfView));
+        actions.push(Action::Menu(MenuCommand::ToggleNodePointOfView));
     }
 }
 
-fn show_actor_fields(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mut Vec<UiAction>) {
+fn show_actor_fields(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mut Vec<Action>) {
     let playback = &state.playback;
     let ask_history =
         |root, path| state.queued_actions.push(ValuesAction::AskHistory(Location { root, path }));
@@ -390,8 +390,8 @@ fn show_actor_fields(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mu
             .flatten();
         let Some((at, event)) = since else { continue };
         if row.on_hover_text(format!("Last changed at {at}")).clicked() {
-            actions.push(UiAction::ShowEvent(event));
-            actions.push(UiAction::OpenWhy(event));
+            actions.push(Action::ShowEvent(event));
+            actions.push(Action::OpenWhy(event));
         }
     }
     if let Some((what, beside)) = &actor.waiting {
@@ -444,13 +444,18 @@ pub(super) fn show_multi_selection(
     ui: &mut Ui,
     state: &State,
     selected_actors: &[ActorId],
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let names: Vec<String> = selected_actors.iter().map(|actor| state.actor_display_name(*actor)).collect();
     widgets::heading(ui, 2, theme::title_text(names.join(", ")));
     ui.label(theme::secondary_text(ui, "These actions apply to all the selected nodes."));
     ui.add_space(spacing::STANDARD_GAP);
-    for key in [Key::PartitionNodes, Key::CrashNode, Key::PauseNode, Key::SlowDownNode] {
+    for key in [
+        MenuCommand::PartitionNodes,
+        MenuCommand::CrashNode,
+        MenuCommand::PauseNode,
+        MenuCommand::SlowDownNode,
+    ] {
         let response = widgets::shortcut_button(
             ui,
             key.entry().label,
@@ -458,9 +463,9 @@ pub(super) fn show_multi_selection(
             key.entry().tooltip,
         );
         if response.clicked() {
-            actions.push(UiAction::Window(key));
-        } else if key == Key::PartitionNodes && response.hovered() {
-            actions.push(UiAction::Preview(Some(faults::toggle_partition_command(
+            actions.push(Action::Menu(key));
+        } else if key == MenuCommand::PartitionNodes && response.hovered() {
+            actions.push(Action::Preview(Some(faults::toggle_partition_command(
                 selected_actors,
                 state.playback.view(),
             ))));
@@ -475,7 +480,7 @@ pub(super) fn show_link_details(
     state: &State,
     from: ActorId,
     to: ActorId,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     widgets::heading(
         ui,
@@ -488,7 +493,7 @@ pub(super) fn show_link_details(
     );
     let between = |a: ActorId, b: ActorId| (a, b) == (from, to) || (b, a) == (from, to);
     let flights: Vec<_> =
-        state.playback.view().flights.iter().filter(|flight| between(flight.from, flight.to)).collect();
+        state.playback.view().in_flight.iter().filter(|flight| between(flight.from, flight.to)).collect();
     let told = match flights.len() {
         0 => "No messages in flight".to_owned(),
         1 => "1 message in flight".to_owned(),
@@ -510,34 +515,29 @@ pub(super) fn show_link_details(
             &format!("{} to {}: {}", flight.from, flight.to, flight.label),
         );
         if row.clicked() {
-            actions.push(UiAction::Select(Selection::Message(flight.id)));
+            actions.push(Action::Select(Selection::Message(flight.id)));
         }
     }
 }
 
 /// Shows a full-width button for each of `choices` whose command can be applied to the run right now.
-fn show_command_buttons(
-    ui: &mut Ui,
-    state: &State,
-    choices: Vec<FaultMenuItem>,
-    actions: &mut Vec<UiAction>,
-) {
+fn show_command_buttons(ui: &mut Ui, state: &State, choices: Vec<FaultMenuItem>, actions: &mut Vec<Action>) {
     for FaultMenuItem { label, command } in choices {
         if state.playback.validate_command(&command).is_err() || !state.offers_command(&command) {
             continue;
         }
         let response = Button::secondary(&label).full_width().show(ui);
         if response.clicked() {
-            actions.push(UiAction::Do(command));
+            actions.push(Action::Do(command));
         } else if response.hovered() || response.has_focus() {
-            actions.push(UiAction::Preview(Some(command)));
+            actions.push(Action::Preview(Some(command)));
         }
     }
 }
 
-pub(super) fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, actions: &mut Vec<UiAction>) {
+pub(super) fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, actions: &mut Vec<Action>) {
     let story = state.playback.timeline();
-    if let Some(flight) = state.playback.view().flights.iter().find(|flight| flight.id == id) {
+    if let Some(flight) = state.playback.view().in_flight.iter().find(|flight| flight.id == id) {
         widgets::heading(ui, 2, theme::title_text(flight.label.as_str()));
         let held = if flight.held { ", held on the link" } else { "" };
         ui.label(theme::secondary_text(
@@ -548,7 +548,7 @@ pub(super) fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, ac
         ui.add_space(spacing::STANDARD_GAP);
         show_command_buttons(ui, state, faults::message_fault_menu(flight, state.lab()), actions);
         if flight.from != flight.to && widgets::text_link(ui, "Select its link").clicked() {
-            actions.push(UiAction::Select(Selection::Link(
+            actions.push(Action::Select(Selection::Link(
                 flight.from.min(flight.to),
                 flight.from.max(flight.to),
             )));
@@ -576,16 +576,16 @@ fn show_message_type(ui: &mut Ui, playback: &Playback, kind: &str) {
     widgets::plain_key_value_row(ui, "name in commands", names.alias_or_id(NameKind::Message, kind));
 }
 
-fn show_message_timing(ui: &mut Ui, playback: &Playback, arrow: &MessageArrow, actions: &mut Vec<UiAction>) {
+fn show_message_timing(ui: &mut Ui, playback: &Playback, arrow: &MessageArrow, actions: &mut Vec<Action>) {
     if widgets::key_value_row(ui, "sent", &arrow.sent.to_string()).clicked() {
-        actions.push(UiAction::ShowEvent(arrow.sent_by));
+        actions.push(Action::ShowEvent(arrow.sent_by));
     }
     let over = arrow.ended <= playback.shown_moment().at;
     let ended = if over { arrow.ended.to_string() } else { "in flight".to_owned() };
     let words = if over { arrow.end.description() } else { "status" };
     if widgets::key_value_row(ui, words, &ended).clicked() && over {
-        actions.push(UiAction::ShowEvent(arrow.end_event));
-        actions.push(UiAction::OpenWhy(arrow.end_event));
+        actions.push(Action::ShowEvent(arrow.end_event));
+        actions.push(Action::OpenWhy(arrow.end_event));
     }
 }
 
@@ -599,7 +599,7 @@ fn show_event_details(ui: &mut Ui, state: &State, event: EventId) {
     }
 }
 
-fn show_violation_details(ui: &mut Ui, state: &State, violation_index: usize, actions: &mut Vec<UiAction>) {
+fn show_violation_details(ui: &mut Ui, state: &State, violation_index: usize, actions: &mut Vec<Action>) {
     let Some(violation) = state.playback.trace().violations.get(violation_index) else {
         return verdict::show_verdict_panel(ui, state, actions);
     };
@@ -618,14 +618,14 @@ fn show_violation_details(ui: &mut Ui, state: &State, violation_index: usize, ac
     ));
     ui.add_space(spacing::STANDARD_GAP);
     if Button::primary("Go to the violation").full_width().show(ui).clicked() {
-        actions.push(UiAction::ShowEvent(violation.event));
+        actions.push(Action::ShowEvent(violation.event));
     }
     crate::panels::failures::failure_forecast::show_failure_inevitability_analysis(ui, state, actions);
 }
 
 /// Shows the "About this lab" section, which introduces the lab to visitors such as those who arrive by link. It is hidden during
 /// lessons, where it would give away answers.
-fn show_lab_summary(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_lab_summary(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let summary = state.lab().about().summary;
     if state.lesson.is_none() && !summary.is_empty() {
         widgets::heading(ui, 3, theme::heading_text("About this lab"));
@@ -643,7 +643,7 @@ fn show_lab_summary(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
 const NAME_COLUMN_WIDTH: f32 = 56.0;
 
 /// Lists every actor in a table, as an accessible alternative to the canvas. Clicking a name selects the actor.
-pub fn show_cluster_table(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_cluster_table(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     widgets::heading(ui, 3, theme::heading_text("Nodes and clients"));
     for actor in &state.displayed_view().actors {
         let name = state.actor_display_name(actor.id);
@@ -655,7 +655,7 @@ pub fn show_cluster_table(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction
         ui.horizontal(|ui| {
             let left = ui.cursor().left();
             if widgets::text_link(ui, &name).clicked() {
-                actions.push(UiAction::Select(Selection::Actor(actor.id)));
+                actions.push(Action::Select(Selection::Actor(actor.id)));
             }
             ui.add_space((left + NAME_COLUMN_WIDTH - ui.cursor().left()).max(0.0));
             ui.add(Label::new(theme::secondary_text(ui, told)).wrap());

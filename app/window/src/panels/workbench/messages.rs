@@ -1,6 +1,6 @@
 //! The Messages view: a message diagram of the latest part of the run.
 
-use actions::{MESSAGES_TAB_ID, UiAction};
+use actions::{Action, MESSAGES_TAB_ID};
 use drawing::diagram::DiagramView;
 use drawing::theme::spacing;
 use drawing::whiteboard::views;
@@ -29,7 +29,7 @@ impl MessagesTab {
     }
 
     /// Shows the view below the menu of views, whose IDs are in `tabs`.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, tabs: &[&str], actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, tabs: &[&str], actions: &mut Vec<Action>) {
         let (rect, _) = ui.allocate_exact_size(ui.available_size(), Sense::hover());
         // On a phone, the sheet's tab is the title.
         let height = if tabs.is_empty() { 0.0 } else { views::header_height(ui, tabs.len()) };

@@ -1,6 +1,6 @@
 //! The buttons with which the learner starts and stops being the network.
 
-use actions::UiAction;
+use actions::Action;
 use drawing::widgets::Button;
 use eframe::egui::Ui;
 use state::State;
@@ -16,17 +16,17 @@ pub(crate) fn is_in_top_bar(ui: &Ui) -> bool {
 }
 
 /// Shows the button that enters or leaves the mode, if the learner may.
-pub(crate) fn show_button(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub(crate) fn show_button(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if let Some(switch) = state.mode_switch()
         && Button::secondary(switch.label).tooltip(switch.tooltip).show(ui).clicked()
     {
-        actions.push(UiAction::Do(switch.command.into()));
+        actions.push(Action::Do(switch.command.into()));
     }
 }
 
-pub(crate) fn show_menu_entry(ui: &mut Ui, actions: &mut Vec<UiAction>) {
+pub(crate) fn show_menu_entry(ui: &mut Ui, actions: &mut Vec<Action>) {
     if ui.button(ModeSwitch::ENTER.label).clicked() {
-        actions.push(UiAction::Do(ModeSwitch::ENTER.command.into()));
+        actions.push(Action::Do(ModeSwitch::ENTER.command.into()));
         ui.close();
     }
 }

@@ -1,10 +1,10 @@
 //! What goes with the board of moves: the list of moves made, the column beside it and the bar below it.
 
-use actions::command::Command as Key;
+use actions::command::MenuCommand;
 use actions::icon::Icon;
 use actions::orders::{self, OrderAction};
 use actions::text_format::format_count_with_noun;
-use actions::{InternalAction, UiAction};
+use actions::{Action, InternalAction};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Color32, CursorIcon, Layout, RichText, Role, ScrollArea, Sense, Ui, vec2};
@@ -23,13 +23,13 @@ const TAP_HINT: &str = "Nothing happens until you make a move. Tap a message or 
 const IDLE_TAP_HINT: &str = "Fire a timer, or scroll down to a client and send a request. Tap a move to see what it would do, and tap again to make it.";
 
 /// Shows “Your moves”, once there are any. A click on one goes back to it.
-pub(crate) fn show_played_moves(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub(crate) fn show_played_moves(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if state.move_table().is_some() {
         run::on_demand::call(|| show_list(ui, state, actions));
     }
 }
 
-fn show_list(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_list(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let moves = state.own_moves();
     if moves.is_empty() {
         return;
@@ -48,7 +48,7 @@ fn show_list(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
         for (index, played) in moves.iter().enumerate().skip(skipped) {
             let colour = if index + 1 == moves.len() { palette.text } else { palette.soft };
             if show_move(ui, index + 1, &played.sentence, state.describe_played_move(played), colour) {
-                actions.push(UiAction::Seek(played.position));
+                actions.push(Action::Seek(played.position));
             }
         }
     });
@@ -85,7 +85,7 @@ fn show_move(ui: &mut Ui, number: usize, sentence: &str, text: String, colour: C
 }
 
 /// Shows the text beside the board in free play. A phone has room only for the moves.
-pub(crate) fn show_column(ui: &mut Ui, state: &State, is_compact: bool, actions: &mut Vec<UiAction>) {
+pub(crate) fn show_column(ui: &mut Ui, state: &State, is_compact: bool, actions: &mut Vec<Action>) {
     if !is_compact {
         widgets::heading(ui, 2, theme::title_text(ModeSwitch::ENTER.label));
         ui.label(theme::muted_text(
@@ -110,13 +110,13 @@ pub(crate) fn show_column(ui: &mut Ui, state: &State, is_compact: bool, actions:
 }
 
 /// Shows the bar below the board, which counts moves instead of time.
-pub(crate) fn show_bar(ui: &mut Ui, state: &State, contents: BarContents, actions: &mut Vec<UiAction>) {
+pub(crate) fn show_bar(ui: &mut Ui, state: &State, contents: BarContents, actions: &mut Vec<Action>) {
     let is_full = contents == BarContents::Full;
     ui.horizontal_centered(|ui| {
         if contents != BarContents::WithoutPlayback && state.has_move_to_play() {
             let play =
                 top_bar::play_button(ui, state).on_hover_text("Makes the moves for you, one at a time");
-            actions.extend(play.clicked().then_some(UiAction::Window(Key::PlayOrPause)));
+            actions.extend(play.clicked().then_some(Action::Menu(MenuCommand::PlayOrPause)));
         }
         if is_full {
             show_counts(ui, state, actions);
@@ -151,14 +151,14 @@ pub(crate) fn show_bar(ui: &mut Ui, state: &State, contents: BarContents, action
     });
 }
 
-fn show_counts(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_counts(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let count = format!("move {}", state.own_moves().len());
     ui.label(RichText::new(count).font(theme::mono_medium_font(TextSize::Subtitle)));
     ui.add_space(spacing::STANDARD_GAP);
 
     if state.playback.is_showing_past() {
         let latest = widgets::text_link(ui, "Go to the last move");
-        return actions.extend(latest.clicked().then_some(UiAction::Window(Key::GoToEnd)));
+        return actions.extend(latest.clicked().then_some(Action::Menu(MenuCommand::GoToEnd)));
     }
     let waiting = match waiting_count(state) {
         0 => "No messages are waiting".to_owned(),

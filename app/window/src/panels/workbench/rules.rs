@@ -1,6 +1,6 @@
 //! The Rules tab: a lab's rule card, with the rules that just fired highlighted and the lines that potholes change.
 
-use actions::{LessonAction, RULES_TAB_ID, Selection, UiAction};
+use actions::{Action, LessonAction, RULES_TAB_ID, Selection};
 use drawing::canvas::labels::LabelCache;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::whiteboard::views;
@@ -102,7 +102,7 @@ fn find_rule_exercises(lab_id: &str) -> Vec<RuleExercise> {
 impl RulesTab {
     /// Shows the Rules tab, which summarises the lab's protocol, below a tab bar. `tabs` holds the IDs of the tabs in that bar.
     /// If the run is paused and nothing is selected, the rules that fired in the latest event are highlighted.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, tabs: &[&str], actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, tabs: &[&str], actions: &mut Vec<Action>) {
         let (rect, _) = ui.allocate_exact_size(ui.available_size(), Sense::hover());
         let head = rect.with_max_y(rect.top() + views::header_height(ui, tabs.len()));
         self.label_cache.begin_frame(ui.ctx());
@@ -140,7 +140,7 @@ impl RulesTab {
                 && state.lesson.is_none()
                 && widgets::text_link(ui, &exercise.label).clicked()
             {
-                actions.push(UiAction::Lesson(LessonAction::Begin(exercise.step_reference.clone())));
+                actions.push(Action::Lesson(LessonAction::Begin(exercise.step_reference.clone())));
             }
         };
         ScrollArea::vertical().min_scrolled_height(0.0).auto_shrink(false).show(ui, |ui| {
@@ -281,9 +281,9 @@ fn show_real_system_differences(ui: &mut Ui, card: &RuleCard) {
 
 /// Shows the two links under "About this lab". One opens the Rules tab, which summarises the protocol. The other expands a list
 /// of how the lab differs from the real system.
-pub fn show_protocol_rules_links(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub fn show_protocol_rules_links(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if widgets::text_link(ui, "Show the rules").clicked() {
-        actions.push(UiAction::ShowStrip(RULES_TAB_ID.to_owned()));
+        actions.push(Action::ShowView(RULES_TAB_ID.to_owned()));
     }
     let id = ui.scope_id().with("differences");
     let mut is_open = ui.data(|data| data.get_temp(id)).unwrap_or(false);
@@ -295,12 +295,7 @@ pub fn show_protocol_rules_links(ui: &mut Ui, state: &State, actions: &mut Vec<U
 }
 
 /// Shows the rules that fired during the selected event, for the inspector.
-pub fn show_fired_rules(
-    ui: &mut Ui,
-    state: &State,
-    fired: &mut RuleFiringsCache,
-    actions: &mut Vec<UiAction>,
-) {
+pub fn show_fired_rules(ui: &mut Ui, state: &State, fired: &mut RuleFiringsCache, actions: &mut Vec<Action>) {
     fired.refresh_if_event_changed(&state.playback, selected_event(state));
     if fired.firings.is_empty() {
         return;
@@ -313,7 +308,7 @@ pub fn show_fired_rules(
         show_rule(ui, &state.playback, rule, &fired.firings, &mut |_, _| {});
     }
     if widgets::text_link(ui, "Show all the rules").clicked() {
-        actions.push(UiAction::ShowStrip(RULES_TAB_ID.to_owned()));
+        actions.push(Action::ShowView(RULES_TAB_ID.to_owned()));
     }
 }
 
@@ -321,7 +316,7 @@ pub fn show_fired_rules(
 fn show_boxed_section(ui: &mut Ui, heading: &str, is_highlighted: bool, contents: &mut dyn FnMut(&mut Ui)) {
     let palette = theme::palette(ui);
     let stroke =
-        if is_highlighted { Stroke::new(2.0, palette.act) } else { Stroke::new(2.0, palette.raised) };
+        if is_highlighted { Stroke::new(2.0, palette.accent) } else { Stroke::new(2.0, palette.raised) };
     let frame = Frame::new().fill(palette.panel).stroke(stroke).corner_radius(CornerRadius::same(6));
     frame.inner_margin(Margin::symmetric(8, 6)).show(ui, |ui| {
         ui.with_layout(Layout::top_down(Align::Min), |ui| {
@@ -357,7 +352,7 @@ fn show_rule(
             let text = RichText::new(describe_firing(playback, firing))
                 .font(theme::text_font(TextSize::Secondary, FontWeight::Medium));
             let source = format!("{}, line {}", firing.source_location.file(), firing.source_location.line());
-            ui.add(Label::new(text.color(theme::palette(ui).act)).wrap()).on_hover_text(source);
+            ui.add(Label::new(text.color(theme::palette(ui).accent)).wrap()).on_hover_text(source);
         }
         source::show_rule_code_link(ui, playback, rule, firings);
         show_footer(ui, rule);
@@ -404,7 +399,9 @@ fn show_pseudocode_line(ui: &mut Ui, playback: &Playback, line: &PseudocodeLine,
         if !change.buggy_line.is_empty() {
             ui.add(
                 Label::new(
-                    code(&change.buggy_line).color(palette.broken).background_color(palette.broken_ground),
+                    code(&change.buggy_line)
+                        .color(palette.broken)
+                        .background_color(palette.broken_background),
                 )
                 .wrap(),
             );

@@ -1,6 +1,6 @@
 //! The "Run until" dialog, which takes a condition in the same language that lessons use.
 
-use actions::UiAction;
+use actions::Action;
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Id, Key, Modal, Ui};
@@ -23,7 +23,7 @@ impl RunUntilDialog {
     }
 
     /// Shows the dialog if it is open.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         if !self.is_open {
             return;
         }
@@ -59,7 +59,7 @@ impl RunUntilDialog {
                 if Button::primary("Run").show(ui).clicked() || entered {
                     match condition::parse_condition(&self.condition_text, state.playback.run()) {
                         Ok(_) => {
-                            actions.push(UiAction::RunUntil(self.condition_text.clone()));
+                            actions.push(Action::RunUntil(self.condition_text.clone()));
                             done = true;
                         }
                         // Refocus the field so that the user can fix the condition.

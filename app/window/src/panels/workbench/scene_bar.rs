@@ -1,8 +1,8 @@
 //! The slim bar of a scene, and the buttons that lead from the scene to the workbench and back.
 
-use actions::command::Command;
+use actions::command::MenuCommand;
 use actions::icon::Icon;
-use actions::{InternalAction, UiAction};
+use actions::{Action, InternalAction};
 use drawing::theme::{self, TextSize, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Layout, RichText, Ui};
@@ -31,7 +31,7 @@ impl BarContents {
     }
 }
 
-pub(crate) fn show(ui: &mut Ui, state: &State, contents: BarContents, actions: &mut Vec<UiAction>) {
+pub(crate) fn show(ui: &mut Ui, state: &State, contents: BarContents, actions: &mut Vec<Action>) {
     ui.horizontal_centered(|ui| {
         match contents {
             BarContents::Full => {
@@ -55,7 +55,7 @@ pub(crate) fn show(ui: &mut Ui, state: &State, contents: BarContents, actions: &
             } else if state.playback.next_undo_label().is_some()
                 && widgets::icon_button(ui, Icon::Undo, "Undo", "").clicked()
             {
-                actions.push(UiAction::Window(Command::Undo));
+                actions.push(Action::Menu(MenuCommand::Undo));
             }
             if contents == BarContents::Full {
                 time_controls::show_speed_menu(ui, state, actions);
@@ -69,14 +69,14 @@ pub(crate) fn show(ui: &mut Ui, state: &State, contents: BarContents, actions: &
     });
 }
 
-fn show_compact_playback(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_compact_playback(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     ui.spacing_mut().item_spacing.x = 0.0;
-    for command in [Command::StepBack, Command::PlayOrPause, Command::StepForward] {
+    for command in [MenuCommand::StepBack, MenuCommand::PlayOrPause, MenuCommand::StepForward] {
         let button = match command {
-            Command::PlayOrPause => top_bar::play_button(ui, state),
+            MenuCommand::PlayOrPause => top_bar::play_button(ui, state),
             _ => top_bar::command_icon_button(ui, command),
         };
-        actions.extend(button.clicked().then_some(UiAction::Window(command)));
+        actions.extend(button.clicked().then_some(Action::Menu(command)));
     }
 }
 

@@ -1,7 +1,7 @@
 //! The card beside the selected actor, link or message: its state, the faults that apply to it, and a request to send.
 
 use actions::icon::Icon;
-use actions::{Answer, DebugAction, Selection, SidePanelTab, UiAction};
+use actions::{Action, Answer, DebugAction, Selection, SidePanelTab};
 use drawing::theme;
 use drawing::widgets;
 use eframe::egui::{Align, Label, Layout, Ui};
@@ -11,7 +11,7 @@ use state::State;
 use super::client::ClientRequestForm;
 use super::{fault_buttons, inspector};
 
-pub(crate) fn show(ui: &mut Ui, state: &State, form: &mut ClientRequestForm, actions: &mut Vec<UiAction>) {
+pub(crate) fn show(ui: &mut Ui, state: &State, form: &mut ClientRequestForm, actions: &mut Vec<Action>) {
     let actor = match state.selection {
         Selection::Actor(id) => state.displayed_view().actor(id),
         _ => None,
@@ -23,14 +23,14 @@ pub(crate) fn show(ui: &mut Ui, state: &State, form: &mut ClientRequestForm, act
         }
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             if widgets::icon_button(ui, Icon::Close, "Close the card", "").clicked() {
-                actions.push(UiAction::Select(Selection::None));
+                actions.push(Action::Select(Selection::None));
             }
             if widgets::text_link(ui, "Details").clicked() {
                 match actor.is_some_and(|it| inspector::has_values_in_debugger(state, it.id)) {
                     true => {
                         state.queued_actions.push(DebugAction::Show(Answer::Panel(SidePanelTab::Inspector)))
                     }
-                    false => actions.push(UiAction::ShowTab(SidePanelTab::Inspector)),
+                    false => actions.push(Action::ShowTab(SidePanelTab::Inspector)),
                 }
             }
         });

@@ -1,6 +1,6 @@
 //! The settings panel: the lab's potholes and settings, and the run's seed, chaos level and length.
 
-use actions::{RunEdit, UiAction, ViolationSearchAction};
+use actions::{Action, RunEdit, ViolationSearchAction};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::{self, Button};
 use run::Playback;
@@ -69,7 +69,7 @@ const CHAOS_LEVELS: &[(ChaosLevel, &str)] = &[
 
 impl SettingsPanel {
     /// Shows the panel in which the user edits the open lab's settings and toggles its potholes.
-    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         widgets::heading(ui, 2, theme::title_text("Settings and planted bugs"));
         ui.add_space(spacing::STANDARD_GAP);
         if !state.is_program_challenge()
@@ -112,13 +112,13 @@ impl SettingsPanel {
         ui: &mut Ui,
         playback: &Playback,
         parameter: &'static Parameter,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let names = playback.lab().names();
         if let Some(text) =
             self.show_control(ui, playback.lab(), parameter, current_value(playback, parameter))
         {
-            actions.push(UiAction::Edit(RunEdit::Parameter(format!("{}={text}", parameter.id))));
+            actions.push(Action::Edit(RunEdit::Parameter(format!("{}={text}", parameter.id))));
         }
         let indent =
             if matches!(parameter.kind, ParameterKind::Switch) { CHECKBOX_LABEL_INDENT } else { 0.0 };
@@ -181,7 +181,7 @@ impl SettingsPanel {
         None
     }
 
-    fn show_run_options(&mut self, ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+    fn show_run_options(&mut self, ui: &mut Ui, playback: &Playback, actions: &mut Vec<Action>) {
         let shown = playback.run();
         widgets::heading(ui, 3, theme::heading_text("This run"));
         ui.label(theme::body_text("Seed")).on_hover_text(
@@ -189,12 +189,12 @@ impl SettingsPanel {
         );
         if let Some(text) = self.show_value_field(ui, "seed", "Seed", &shown.seed.to_string()) {
             actions.push(match run::format::text_format::parse_seed(&text) {
-                Ok(seed) => UiAction::Edit(RunEdit::Seed(seed)),
-                Err(error) => UiAction::Say(error.to_string()),
+                Ok(seed) => Action::Edit(RunEdit::Seed(seed)),
+                Err(error) => Action::Toast(error.to_string()),
             });
         }
         if Button::secondary("Next seed").show(ui).clicked() {
-            actions.push(UiAction::Edit(RunEdit::Seed((shown.seed + 1) % run::run::SEED_UPPER_BOUND)));
+            actions.push(Action::Edit(RunEdit::Seed((shown.seed + 1) % run::run::SEED_UPPER_BOUND)));
         }
         ui.add_space(spacing::STANDARD_GAP);
         ui.label(theme::body_text("Chaos (random faults)")).on_hover_text(
@@ -204,19 +204,19 @@ impl SettingsPanel {
         let names: Vec<&str> = CHAOS_LEVELS.iter().map(|(_, name)| *name).collect();
         let chosen = CHAOS_LEVELS.iter().position(|(level, _)| *level == shown.chaos).unwrap_or(0);
         if let Some(index) = widgets::responsive_option_picker(ui, &names, chosen) {
-            actions.push(UiAction::Edit(RunEdit::Chaos(CHAOS_LEVELS[index].0)));
+            actions.push(Action::Edit(RunEdit::Chaos(CHAOS_LEVELS[index].0)));
         }
         ui.add_space(spacing::STANDARD_GAP);
         ui.label(theme::body_text("Run length"));
         let length = sim::Span(shown.end.0).to_command_syntax();
         if let Some(text) = self.show_value_field(ui, "for", "Run length", &length) {
-            actions.push(UiAction::Edit(RunEdit::Length(text)));
+            actions.push(Action::Edit(RunEdit::Length(text)));
         }
         show_run_branch_list(ui, playback, actions);
     }
 }
 
-fn show_run_branch_list(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAction>) {
+fn show_run_branch_list(ui: &mut Ui, playback: &Playback, actions: &mut Vec<Action>) {
     let branches = playback.branches();
     if branches.len() < 2 {
         return;
@@ -226,24 +226,24 @@ fn show_run_branch_list(ui: &mut Ui, playback: &Playback, actions: &mut Vec<UiAc
     for (index, branch) in branches.iter().enumerate() {
         ui.horizontal(|ui| {
             if widgets::text_link(ui, &branch.name).clicked() {
-                actions.push(UiAction::Edit(RunEdit::Branch(index)));
+                actions.push(Action::Edit(RunEdit::Branch(index)));
             }
             let name = format!("Delete {}", branch.name);
             if widgets::icon_button(ui, actions::icon::Icon::Close, &name, "").clicked() {
-                actions.push(UiAction::Edit(RunEdit::ForgetBranch(index)));
+                actions.push(Action::Edit(RunEdit::ForgetBranch(index)));
             }
         });
     }
 }
 
-fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     for pothole in state.lab().potholes() {
         let Some((assignment, on)) = setting_to_toggle_pothole(&state.playback, pothole.set) else {
             continue;
         };
         let breaks = describe_broken_guarantees(state.lab(), pothole);
         if widgets::checkbox_row(ui, on, pothole.title).on_hover_text(breaks.as_str()).clicked() {
-            actions.push(UiAction::Edit(RunEdit::Parameter(assignment)));
+            actions.push(Action::Edit(RunEdit::Parameter(assignment)));
         }
         // A pothole that is only a bad value of an ordinary setting is described with that setting.
         if let Some(parameter) =
@@ -260,7 +260,7 @@ fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>)
         );
         if on && widgets::text_link(ui, "Break it for me").on_hover_text(breaks).clicked() {
             actions.extend(
-                pothole.breaks.first().map(|name| UiAction::Search(ViolationSearchAction::BeginWith(name))),
+                pothole.breaks.first().map(|name| Action::Search(ViolationSearchAction::BeginWith(name))),
             );
         }
         if on {

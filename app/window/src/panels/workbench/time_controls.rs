@@ -1,6 +1,6 @@
 //! The left end of the time bar: playback, its speed, the clock, and the button that opens the timeline's lanes.
 
-use actions::{SidePanelTab, UiAction};
+use actions::{Action, SidePanelTab};
 use drawing::theme::{self, spacing};
 use drawing::widgets::Button;
 use eframe::egui::{Align, Layout, Popup, Ui, vec2};
@@ -15,7 +15,7 @@ pub(crate) fn width(ui: &Ui) -> f32 {
 }
 
 /// Shows the controls in two rows.
-pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let area = ui.max_rect().shrink2(vec2(12.0, spacing::TIGHT_GAP));
     let (upper, lower) = area.split_top_bottom_at_fraction(0.5);
     let row = |ui: &mut Ui, rect, layout| {
@@ -30,12 +30,12 @@ pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
     let toggle =
         Button::secondary("Timeline").selected(is_open).tooltip("Show a lane for each node and client");
     if toggle.show(&mut row(ui, lower, from_right)).clicked() {
-        actions.push(UiAction::ShowTab(if is_open { SidePanelTab::Cluster } else { SidePanelTab::Timeline }));
+        actions.push(Action::ShowTab(if is_open { SidePanelTab::Cluster } else { SidePanelTab::Timeline }));
     }
 }
 
 /// Shows the playback speed as a button that opens a menu of speeds.
-pub(crate) fn show_speed_menu(ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+pub(crate) fn show_speed_menu(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let label = match state.pace.motion {
         PlaybackDirection::Backwards => "Reverse".to_owned(),
         _ => state.pace.short_speed_label(),
@@ -44,7 +44,7 @@ pub(crate) fn show_speed_menu(ui: &mut Ui, state: &State, actions: &mut Vec<UiAc
     Popup::menu(&button).show(|ui| {
         for factor in SPEED_FACTORS {
             if ui.button(PlaybackSpeed::new(*factor).speed_label()).clicked() {
-                actions.push(UiAction::Pace(*factor));
+                actions.push(Action::Pace(*factor));
                 ui.close();
             }
         }

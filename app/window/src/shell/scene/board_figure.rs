@@ -1,6 +1,6 @@
 //! The board of moves as a scene's figure.
 
-use actions::UiAction;
+use actions::Action;
 use drawing::board::{BoardInputs, BoardView};
 use drawing::theme;
 use eframe::egui::Ui;
@@ -26,7 +26,7 @@ impl BoardFigure {
         Self { view: self.view.for_picture(), ..*self }
     }
 
-    pub(super) fn show(&mut self, ui: &mut Ui, state: &State, marks: &[Mark], actions: &mut Vec<UiAction>) {
+    pub(super) fn show(&mut self, ui: &mut Ui, state: &State, marks: &[Mark], actions: &mut Vec<Action>) {
         let subject = (state.run_navigation_index(), state.lesson.as_ref().map(|open| open.step_index()));
         if std::mem::replace(&mut self.subject, subject) != subject {
             self.view = BoardView::default();

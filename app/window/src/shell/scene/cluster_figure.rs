@@ -1,6 +1,6 @@
 //! The cluster as a scene's figure: the ordinary canvas with only the chosen actors, above a line that names the others.
 
-use actions::UiAction;
+use actions::Action;
 use actions::text_format::format_count_with_noun;
 use drawing::canvas::Canvas;
 use drawing::theme::{self, spacing};
@@ -41,7 +41,7 @@ impl ClusterFigure {
         state: &State,
         scene: &Scene,
         chosen: &[ActorId],
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let actors = state.playback.view().actors.iter().map(|actor| actor.id);
         let hidden: Vec<ActorId> = actors.filter(|id| !chosen.is_empty() && !chosen.contains(id)).collect();

@@ -2,7 +2,7 @@
 //!
 //! Places depend on the kinds of figure and the size of the stage, and not on faults or messages, so playback moves nothing.
 
-use actions::UiAction;
+use actions::Action;
 use actions::within::Within;
 use drawing::diagram::DiagramView;
 use drawing::theme::spacing;
@@ -171,7 +171,7 @@ impl SceneViews {
 
     /// Turns “Show all” on or off as a link has asked, and otherwise records it for the next link.
     fn sync_show_all_with_links(&mut self, state: &mut State) {
-        let Some(scene) = state.scene().filter(|_| state.working.is_none()) else { return };
+        let Some(scene) = state.scene().filter(|_| state.seek_progress.is_none()) else { return };
         let linked = &state.linkable_view_state;
 
         let mut expanded = [false; 2];
@@ -197,7 +197,7 @@ impl SceneViews {
     /// Tells the figures how a new step will end.
     fn foresee(&mut self, state: &State) {
         let step = ending::step_key(state);
-        if state.working.is_some() || std::mem::replace(&mut self.foreseen_step, step) == step {
+        if state.seek_progress.is_some() || std::mem::replace(&mut self.foreseen_step, step) == step {
             return;
         }
 
@@ -313,7 +313,7 @@ fn shows_mark(playback: &Playback, scene: &Scene, figure: &Figure, mark: &Mark) 
         FigureContent::Moves(spec) => {
             let is_waiting = |flight: &InFlightMessageView| mark.target.messages.contains(&flight.id);
             mark.target.actors.iter().any(|actor| spec.shows_actor(*actor))
-                || playback.view().flights.iter().any(is_waiting)
+                || playback.view().in_flight.iter().any(is_waiting)
         }
         FigureContent::Code(_) | FigureContent::Orders { .. } => false,
     }
@@ -328,7 +328,7 @@ struct HeaderExtras {
 
 impl App {
     /// Shows the scene's figures, each under its title, in `stage`.
-    pub(in crate::shell) fn scene_ui(&mut self, ui: &mut Ui, stage: Rect, actions: &mut Vec<UiAction>) {
+    pub(in crate::shell) fn scene_ui(&mut self, ui: &mut Ui, stage: Rect, actions: &mut Vec<Action>) {
         let Some(candidates) = self.state.scene().and_then(|scene| scene.candidates.clone()) else {
             return self.figures_ui(ui, stage, actions);
         };
@@ -337,7 +337,7 @@ impl App {
         pointing::show_candidates(ui, &self.state, spots, actions);
     }
 
-    fn figures_ui(&mut self, ui: &mut Ui, stage: Rect, actions: &mut Vec<UiAction>) {
+    fn figures_ui(&mut self, ui: &mut Ui, stage: Rect, actions: &mut Vec<Action>) {
         // The first lesson needs only the lists, so the other figures stay out of the web app's first load.
         if self.state.scene().and_then(lists_figure::spec_of).is_some() {
             self.lists_ui(ui, stage, actions);
@@ -347,7 +347,7 @@ impl App {
     }
 
     /// Shows the lists, which need no title unless the author has given them one.
-    fn lists_ui(&mut self, ui: &mut Ui, stage: Rect, actions: &mut Vec<UiAction>) {
+    fn lists_ui(&mut self, ui: &mut Ui, stage: Rect, actions: &mut Vec<Action>) {
         let Self { state, panel_states, .. } = self;
         let Some(scene) = state.scene() else { return };
         let figure = &scene.figures[0];
@@ -370,7 +370,7 @@ impl App {
         }
     }
 
-    fn arranged_figures_ui(&mut self, ui: &mut Ui, stage: Rect, actions: &mut Vec<UiAction>) {
+    fn arranged_figures_ui(&mut self, ui: &mut Ui, stage: Rect, actions: &mut Vec<Action>) {
         self.panel_states.scene.sync_show_all_with_links(&mut self.state);
         let Some(scene) = self.state.scene().filter(|scene| !scene.figures.is_empty()) else { return };
         let views = &mut self.panel_states.scene;
@@ -426,7 +426,7 @@ impl App {
         rect: Rect,
         index: usize,
         extras: HeaderExtras,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let Self { state, panel_states, .. } = self;
         let Some(scene) = state.scene() else { return };

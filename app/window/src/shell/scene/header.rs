@@ -1,6 +1,6 @@
 //! What goes above a scene's figure: its title and caption, the chips of the faults, and the switch between two figures.
 
-use actions::UiAction;
+use actions::Action;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets;
 use eframe::egui::{Align, Label, Layout, Rect, RichText, Ui, UiBuilder, vec2};
@@ -27,7 +27,7 @@ pub(super) fn switch_ui(
     scene: &Scene,
     front: usize,
     has_chips: bool,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) -> Option<usize> {
     let row = allocate_row(ui, theme::control_height(ui));
     let ui = &mut row_ui(ui, row, Layout::left_to_right(Align::Center));
@@ -45,7 +45,7 @@ pub(super) fn title_ui(
     title: &str,
     caption: Option<&str>,
     has_chips: bool,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let palette = theme::palette(ui);
     let whole = ui.max_rect();
@@ -99,7 +99,7 @@ pub(super) fn row_ui(ui: &mut Ui, rect: Rect, layout: Layout) -> Ui {
     ui.new_child(UiBuilder::new().max_rect(rect).layout(layout))
 }
 
-fn chips_ui(ui: &mut Ui, state: &State, rect: Rect, actions: &mut Vec<UiAction>) {
+fn chips_ui(ui: &mut Ui, state: &State, rect: Rect, actions: &mut Vec<Action>) {
     // A step's controls show their own faults and settings, and a chip's “turn off” could give the answer away.
     let has_controls = state.lesson.as_ref().is_some_and(|open| open.current_step().has_controls());
     if state.lesson_allows_ui_element("chips") && !has_controls {

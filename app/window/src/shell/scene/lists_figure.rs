@@ -2,7 +2,7 @@
 //!
 //! The first lesson shows this figure, so nothing here may use [`run::on_demand`].
 
-use actions::UiAction;
+use actions::Action;
 use drawing::canvas::{Canvas, RowContents};
 use eframe::egui::{Rect, Ui};
 use run::pictures::scene::{FigureContent, Mark, PanelSpec, Scene};
@@ -43,7 +43,7 @@ impl ListsFigure {
         canvas: &mut Canvas,
         state: &State,
         scene: &Scene,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let Some(spec) = spec_of(scene) else { return };
         self.update(state, spec);
@@ -59,7 +59,7 @@ impl ListsFigure {
         rect: Rect,
         canvas: &mut Canvas,
         state: &State,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         self.update(state, &PanelSpec { id: PANEL_ID.to_owned(), ..PanelSpec::default() });
         with_clipped_ui(ui, rect, "canvas", |ui| {
@@ -80,7 +80,7 @@ impl ListsFigure {
             _ => Grid::default(),
         };
         // During a seek, the trace may not have reached the moment shown.
-        self.inputs = state.working.is_none().then_some(inputs);
+        self.inputs = state.seek_progress.is_none().then_some(inputs);
     }
 
     fn row_ui(
@@ -90,7 +90,7 @@ impl ListsFigure {
         state: &State,
         contents: RowContents,
         marks: &[Mark],
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         let rect = ui.max_rect();
         let actors = state.playback.view().actors.iter().map(|actor| actor.id);

@@ -8,7 +8,7 @@ mod header;
 mod lists_figure;
 
 use actions::within::Within;
-use actions::{SidePanelTab, UiAction};
+use actions::{Action, SidePanelTab};
 use drawing::theme::{self, spacing};
 use eframe::egui::{CentralPanel, Frame, Margin, Panel, Rect, ScrollArea, Ui, vec2};
 
@@ -47,7 +47,7 @@ impl App {
     }
 
     /// Shows the window with a scene on the stage. Returns the height of the controls at the bottom.
-    pub(super) fn scene_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) -> f32 {
+    pub(super) fn scene_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) -> f32 {
         let size = ui.available_size();
         if is_short_landscape(size) {
             self.landscape_scene_ui(ui, actions);
@@ -59,7 +59,7 @@ impl App {
         BAR_HEIGHT
     }
 
-    fn desktop_scene_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn desktop_scene_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         self.top_bar_ui(ui, false, actions);
         let bar_height = self.scene_bar_height(BAR_HEIGHT);
 
@@ -82,7 +82,7 @@ impl App {
         });
     }
 
-    fn phone_scene_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn phone_scene_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         self.top_bar_ui(ui, true, actions);
         CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
             let whole = ui.max_rect();
@@ -100,7 +100,7 @@ impl App {
         });
     }
 
-    fn landscape_scene_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn landscape_scene_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         self.landscape_bar_ui(ui, actions);
         CentralPanel::default().frame(Frame::new().fill(theme::palette(ui).canvas)).show(ui, |ui| {
             let (stage, side) = ui.max_rect().split_left_right_at_fraction(1.0 - MAX_TEXT_WIDTH_FRACTION);
@@ -144,7 +144,7 @@ impl App {
     }
 
     /// Shows the text in a small window. The selection's card takes its place, because it would cover the whole figure.
-    fn scene_sheet_ui(&mut self, ui: &mut Ui, rect: Rect, actions: &mut Vec<UiAction>) {
+    fn scene_sheet_ui(&mut self, ui: &mut Ui, rect: Rect, actions: &mut Vec<Action>) {
         ui.painter().rect_filled(rect, 0.0, theme::palette(ui).panel);
         ui.painter().hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
         with_clipped_ui(ui, rect.shrink2(vec2(spacing::WIDE_GAP, spacing::STANDARD_GAP)), "sheet", |ui| {
@@ -172,7 +172,7 @@ impl App {
 
     /// Shows the text outside a lesson: the verdict or the search if the learner has opened it, or else what goes with the board,
     /// or else a link's summary.
-    fn story_text_ui(&mut self, ui: &mut Ui, actions: &mut Vec<UiAction>) {
+    fn story_text_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         if self.state.is_inspector_shown() && self.is_result_open() {
             self.side_panel_ui(ui, ui.available_width(), actions);
         } else if self.state.is_order_column_shown() {
@@ -198,7 +198,7 @@ impl App {
         if shows_lists && is_too_early { 0.0 } else { usual }
     }
 
-    fn scene_bar_ui(&self, ui: &mut Ui, rect: Rect, contents: BarContents, actions: &mut Vec<UiAction>) {
+    fn scene_bar_ui(&self, ui: &mut Ui, rect: Rect, contents: BarContents, actions: &mut Vec<Action>) {
         if !rect.is_positive() {
             return;
         }

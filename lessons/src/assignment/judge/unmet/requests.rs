@@ -71,7 +71,7 @@ fn quote_error(request: &OperationRecord, playback: &Playback) -> Option<(Time, 
     let event = request.completed_by.filter(|_| request.answered_by.is_some() && !request.is_ok())?;
     let mut facts = playback.trace().facts.iter_for_event(event);
     facts
-        .find(|fact| fact.actor == request.client && fact.matters)
+        .find(|fact| fact.actor == request.client && fact.is_key_event)
         .map(|fact| (fact.at, fact.sentence.to_string()))
 }
 

@@ -80,7 +80,7 @@ pub(super) fn new_depth_first_order_search(
     options: &ConsistencyOptions,
 ) -> Box<dyn ResumableOrderSearch> {
     // Cells have had their initial writes removed by `rename`.
-    let initial_writes = if model.is_register_like() { 0 } else { options.made_up };
+    let initial_writes = if model.is_register_like() { 0 } else { options.synthetic_operations };
     let model = match Any::from_name(model, options.accounts.clone()) {
         Some(model) => model,
         // Treat all keys as one object.

@@ -98,7 +98,7 @@ fn clock_offsets_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     let mut rows = Vec::new();
     if let Some((monotonic, _)) = cluster.clock_readings(Settings::TIME_SERVER) {
         let marks = smallvec![mark(monotonic, "time server", Emphasis::Leader)];
-        rows.push(ClockOffsetRow { actor: Settings::TIME_SERVER, marks, doubt: None });
+        rows.push(ClockOffsetRow { actor: Settings::TIME_SERVER, marks, uncertainty: None });
     }
     rows.extend(clocks_of_running_servers(cluster).map(|(actor, server, reading, time)| {
         let (_, _, hybrid) = server.logical_clocks();
@@ -106,7 +106,7 @@ fn clock_offsets_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
         let hybrid = (hybrid.latest > reading).then(|| mark(hybrid.latest, "hybrid", Emphasis::InTransition));
         let marks = [mark(reading, "wall", Emphasis::Plain)].into_iter().chain(hybrid).collect();
         let doubt = time.map(|time| (offset(time.earliest), offset(time.latest)));
-        ClockOffsetRow { actor, marks, doubt }
+        ClockOffsetRow { actor, marks, uncertainty: doubt }
     }));
     StatePanel {
         title: "Clocks around true time",

@@ -94,7 +94,7 @@ impl<'a> LeaseTimeline<'a> {
     /// How long the Redlock key that `node` grants at `start` lasts, given the steps of its clock so far.
     fn key_lifetime(&self, node: ActorId, start: Time) -> Span {
         let (past, mut end) = (self.trace_so_far, start + self.settings.ttl);
-        let marks = &past.trace().story.marks;
+        let marks = &past.trace().timeline.marks;
         for mark in &marks[marks.partition_point(|it| it.at < start)..] {
             if mark.at >= end || mark.event >= past.next_event_id() {
                 break;

@@ -105,7 +105,9 @@ impl BankBranch {
                     self.send_on_all_channels(&Marker(snapshot), context);
                 }
             }
-            Event::Verb { verb, .. } if &*verb == "sample" => context.annotate(SampledBalance(self.account)),
+            Event::LabCommand { verb, .. } if &*verb == "sample" => {
+                context.annotate(SampledBalance(self.account))
+            }
             _ => {}
         }
     }

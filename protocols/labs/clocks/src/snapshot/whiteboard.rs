@@ -72,7 +72,7 @@ fn point_handle(branch: ActorId, at: Time, (from, to): (Time, Time), now: Time) 
     // A power of ten gives round times, and between 20 and 200 of them.
     let step = 10_u64.pow((to.since(from).0 / 20).max(1).ilog10());
     let command =
-        Command::Verb { verb: "sample".into(), who: ActorSelector::Actor(branch), words: Vec::new() };
+        Command::LabCommand { verb: "sample".into(), who: ActorSelector::Actor(branch), words: Vec::new() };
     Handle {
         id: format!("cut-{branch}"),
         name: format!("Cut at {branch}"),

@@ -17,7 +17,7 @@ pub enum Invariant {
     #[always("one-log", only_claimed)]
     OperatorNeverEquivocates,
     /// Soon after all faults have healed, every node follows a chain with the most work.
-    #[always("convergent", once_mended, only_claimed)]
+    #[always("convergent", after_healing, only_claimed)]
     ChainsConverge,
     /// A node abandons a block because a competing branch has more work.
     #[sometimes("a block is dropped")]

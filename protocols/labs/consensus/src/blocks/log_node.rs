@@ -64,7 +64,7 @@ impl SignedLogNode {
             }
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(_) | Event::Verb { .. } | Event::DiskFailed { .. } => {}
+            Event::Timer(_) | Event::LabCommand { .. } | Event::DiskFailed { .. } => {}
         }
     }
 

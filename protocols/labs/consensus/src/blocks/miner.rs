@@ -87,7 +87,7 @@ impl Miner {
             Event::Timer(Timer::SyncWithPeers) => self.announce_tip_to_next_peer(context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(_) | Event::Verb { .. } | Event::DiskFailed { .. } => {}
+            Event::Timer(_) | Event::LabCommand { .. } | Event::DiskFailed { .. } => {}
         }
     }
 

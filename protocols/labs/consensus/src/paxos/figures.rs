@@ -31,7 +31,7 @@ fn fsync_count_points(_: u32) -> Vec<CurvePoint> {
         .set("load=off latency_min=0s latency_max=0s work=0s sync_max=10ms sync_min=10ms")
         .commands(["100ms put c1 list=milk to n1", "500ms put c1 list=tea to n1"])
         .run(Span::secs(1));
-    let latencies = trace.story.operations.iter().filter_map(OperationRecord::latency);
+    let latencies = trace.timeline.operations.iter().filter_map(OperationRecord::latency);
     let fsync_counts = latencies.map(|latency| latency.milliseconds() / 10.0);
     (0u32..).zip(fsync_counts).map(|(index, count)| (0, f64::from(index), count)).collect()
 }

@@ -115,7 +115,7 @@ impl PaxosNode {
             Event::Timer(Timer::Heartbeat) => self.on_heartbeat_due(context),
             Event::Synced(sync) => self.on_synced(sync, context),
             Event::DiskFailed { full } => sim::kit::abort_on_disk_failure(full, context),
-            Event::Timer(_) | Event::Verb { .. } => {}
+            Event::Timer(_) | Event::LabCommand { .. } => {}
         }
     }
 

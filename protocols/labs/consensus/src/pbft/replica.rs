@@ -173,7 +173,7 @@ impl Replica {
         self.view_change_timeout = self.view_change_timeout.max(context.settings().patience);
         self.is_outside_replica_group = !context.settings().is_member(self.id);
         if self.is_outside_replica_group {
-            if let Event::Verb { verb, .. } = &event {
+            if let Event::LabCommand { verb, .. } = &event {
                 context.refuse_command(&format!("{} is left out of the cluster", self.id));
                 context.note_decision(|| format!("ignores the command “{verb}”, because it is left out of the cluster, which has only 3f replicas"));
             }
@@ -183,8 +183,8 @@ impl Replica {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(Timer::ViewChange) => self.on_view_change_timeout(context),
             Event::Timer(Timer::ReportStatus) => self.on_status_timer(context),
-            Event::Verb { verb, .. } if &*verb == "suspect" => self.on_suspect_primary_command(context),
-            Event::Timer(_) | Event::Verb { .. } => {}
+            Event::LabCommand { verb, .. } if &*verb == "suspect" => self.on_suspect_primary_command(context),
+            Event::Timer(_) | Event::LabCommand { .. } => {}
             Event::Synced(id) => self.on_synced(id, context),
             Event::DiskFailed { full } => sim::kit::abort_on_disk_failure(full, context),
         }

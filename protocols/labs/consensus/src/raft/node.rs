@@ -112,7 +112,7 @@ impl RaftNode {
             Event::Timer(Timer::Heartbeat) => self.on_heartbeat_timer(context),
             Event::Synced(id) => self.on_synced(id, context),
             Event::DiskFailed { full } => sim::kit::abort_on_disk_failure(full, context),
-            Event::Timer(_) | Event::Verb { .. } => self.on_extension_event(event, context),
+            Event::Timer(_) | Event::LabCommand { .. } => self.on_extension_event(event, context),
         }
     }
 

@@ -17,7 +17,7 @@ pub enum Invariant {
     #[always("the-dead-are-found", only_claimed)]
     CrashesEventuallyDetected,
     /// Some time after all faults have healed, no healthy member is still considered dead.
-    #[always("the-living-return", once_mended, only_claimed)]
+    #[always("the-living-return", after_healing, only_claimed)]
     HealthyMembersRejoin,
     /// A member that acknowledges a ping has finished the jobs that it received earlier; under disk faults, this requires
     /// check_disk.

@@ -149,7 +149,7 @@ impl Member {
                 context.report_fact(Fact::DiskErrorOccurred);
             }
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(_) | Event::Verb { .. } => {}
+            Event::Timer(_) | Event::LabCommand { .. } => {}
         }
     }
 

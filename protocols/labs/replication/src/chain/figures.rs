@@ -77,7 +77,7 @@ fn measure_read_write_latency(chain_length_index: u32) -> Vec<CurvePoint> {
         .set(&format!("{costs} nodes={replica_count}"))
         .commands(["1s put c1 list=milk", &format!("2s get c1 list to n{replica_count}")])
         .run(Span::secs(3));
-    let latencies = trace.story.operations.iter().map(|it| it.latency()).enumerate();
+    let latencies = trace.timeline.operations.iter().map(|it| it.latency()).enumerate();
     latencies.filter_map(|(curve, it)| Some((curve, f64::from(replica_count), it?.milliseconds()))).collect()
 }
 
@@ -129,7 +129,7 @@ mod tests {
     /// Asserts that `holds` for each computed point and the published point with the same curve and x. Returns the number
     /// compared.
     fn compare(figure: &Figure, holds: impl Fn(f64, f64) -> bool) -> usize {
-        let FigureReproductionMethod::Computed { parts, part, names } = figure.ours else { return 0 };
+        let FigureReproductionMethod::Computed { parts, part, names } = figure.simulated else { return 0 };
         let mut compared = 0;
         for (curve, x, y) in (0..parts).flat_map(part) {
             let published = figure.published.iter().filter(|it| it.name == names[curve]);

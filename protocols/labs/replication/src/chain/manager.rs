@@ -77,7 +77,7 @@ impl ConfigManager {
                 context.set_timer(Timer::Heartbeat, context.settings().beat);
             }
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
-            Event::Verb { words, .. } => {
+            Event::LabCommand { words, .. } => {
                 if let Some(Ok(node)) = words.first().map(|word| word.parse()) {
                     self.on_promote_command(node, context);
                 }

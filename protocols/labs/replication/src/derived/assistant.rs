@@ -78,7 +78,7 @@ impl RetrievalAugmentedAssistant {
                     context.send(from, Message::Found { number, source: quoted.id, row: quoted.row });
                 }
             }
-            Event::Verb { verb, .. } if &*verb == UPGRADE_EMBEDDING_MODEL_COMMAND => {
+            Event::LabCommand { verb, .. } if &*verb == UPGRADE_EMBEDDING_MODEL_COMMAND => {
                 self.start_reembedding(context)
             }
             Event::Timer(Timer::EmbedNextDocument) => self.reembed_next_document(context),

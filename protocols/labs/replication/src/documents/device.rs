@@ -95,7 +95,7 @@ impl Device {
                 context.set_timer(Timer::AntiEntropy, context.settings().beat);
             }
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
-            Event::Timer(_) | Event::Verb { .. } | Event::DiskFailed { .. } => {}
+            Event::Timer(_) | Event::LabCommand { .. } | Event::DiskFailed { .. } => {}
         }
     }
 

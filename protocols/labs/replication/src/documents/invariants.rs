@@ -25,7 +25,7 @@ pub enum Invariant {
     DeletedStaysDeleted,
     /// Within a bounded time after all faults heal, every device has received every change (Shapiro et al. 2011,
     /// section 2.2).
-    #[always("every change arrives", once_mended, only_claimed)]
+    #[always("every change arrives", after_healing, only_claimed)]
     EventualDelivery,
     /// Two devices each change the document without having seen the other's change.
     #[sometimes("two change it at once")]

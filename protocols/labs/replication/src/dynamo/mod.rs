@@ -145,7 +145,7 @@ pub enum Timer {
     without(arrangement),
     spares = settings.spares,
     plots = lab::PLOTS,
-    quiet = ["load=off"],
+    no_load_settings = ["load=off"],
     setting_warnings = lab::setting_warnings
 )]
 impl Protocol for DynamoLab {

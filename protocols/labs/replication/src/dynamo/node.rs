@@ -146,7 +146,9 @@ impl Node {
             Event::Timer(_) => {}
             Event::Synced(id) => self.on_synced(id, context),
             Event::DiskFailed { full } => sim::kit::abort_on_disk_failure(full, context),
-            Event::Verb { verb, words: arguments } => self.on_membership_command(&verb, &arguments, context),
+            Event::LabCommand { verb, words: arguments } => {
+                self.on_membership_command(&verb, &arguments, context)
+            }
         }
     }
 

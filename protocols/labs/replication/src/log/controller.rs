@@ -55,7 +55,7 @@ impl Controller {
                 self.fence_expired_brokers(context);
             }
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
-            Event::Verb { words, .. } => {
+            Event::LabCommand { words, .. } => {
                 if let Some(Ok(broker)) = words.first().map(|word| word.parse()) {
                     self.on_elect_command(broker, context);
                 }

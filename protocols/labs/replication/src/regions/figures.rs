@@ -33,7 +33,7 @@ fn measure_write_latency_point(scenario_index: u32) -> Vec<CurvePoint> {
         .set(["copies=zones", "copies=regions"][curve.min(1)])
         .command(&format!("1s put c{} list=milk", region + 1))
         .run(Span::millis(1_500));
-    let latency = trace.story.operations.first().and_then(OperationRecord::latency);
+    let latency = trace.timeline.operations.first().and_then(OperationRecord::latency);
     latency.into_iter().map(|latency| (curve, f64::from(region), latency.milliseconds())).collect()
 }
 

@@ -61,7 +61,7 @@ impl Client {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(timer) => self.on_timer(timer, context),
-            Event::Verb { verb, words } => match parse_command(&verb, &words) {
+            Event::LabCommand { verb, words } => match parse_command(&verb, &words) {
                 Ok(UserCommand::Get(key)) => self.start_call(key, context),
                 Ok(UserCommand::Surge(factor, duration)) => self.on_surge(factor, duration, context),
                 _ => {}

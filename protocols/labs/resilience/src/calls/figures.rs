@@ -271,7 +271,7 @@ mod tests {
     /// Returns (curve name, x, published y, our y) for each published point of a figure.
     fn compare_with_published(id: &str) -> Vec<(&'static str, f64, f64, f64)> {
         let figure = FIGURES.iter().find(|figure| figure.id == id).unwrap();
-        let FigureReproductionMethod::Computed { names, parts, part } = figure.ours else {
+        let FigureReproductionMethod::Computed { names, parts, part } = figure.simulated else {
             panic!("{id} is not computed")
         };
         let ours: Vec<CurvePoint> = (0..parts).flat_map(part).collect();

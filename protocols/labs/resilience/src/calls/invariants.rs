@@ -6,7 +6,7 @@ use super::Fact;
 pub enum Invariant {
     /// Shortly after all faults have healed and any surge has ended, at least 80 % of new calls complete before their
     /// deadline.
-    #[always("goodput", once_mended)]
+    #[always("goodput", after_healing)]
     GoodputRecovers,
     /// The number of requests waiting at a node never exceeds its queue limit.
     #[always("a queue has an end")]

@@ -47,7 +47,7 @@ fn sorted_latency_nanos(trace: &Trace, end: Time) -> Vec<u64> {
         // The call never succeeded, so count it as waiting until the end of the run.
         OperationOutcome::Failed | OperationOutcome::Unknown => Some(end.since(call.invoked).0),
     };
-    let mut latencies: Vec<u64> = trace.story.operations.iter().filter_map(latency).collect();
+    let mut latencies: Vec<u64> = trace.timeline.operations.iter().filter_map(latency).collect();
     latencies.sort_unstable();
     latencies
 }
@@ -55,8 +55,9 @@ fn sorted_latency_nanos(trace: &Trace, end: Time) -> Vec<u64> {
 /// Returns the mean number of requests, including retries, that one layer of the system sends per client call.
 /// `is_sender_in_layer` selects the actors in that layer, such as the clients.
 fn mean_requests_per_client_call(trace: &Trace, is_sender_in_layer: fn(ActorId) -> bool) -> f64 {
-    let requests = trace.story.arrows.iter().filter(|arrow| arrow.asks && is_sender_in_layer(arrow.from));
-    requests.count() as f64 / trace.story.operations.len() as f64
+    let requests =
+        trace.timeline.arrows.iter().filter(|arrow| arrow.is_request && is_sender_in_layer(arrow.from));
+    requests.count() as f64 / trace.timeline.operations.len() as f64
 }
 
 /// The percentage of time that the services were busy, averaged over all services.

@@ -112,7 +112,9 @@ impl Node {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(timer) => self.on_timer(timer, context),
-            Event::Verb { verb, words } if parse_command(&verb, &words) == Ok(UserCommand::FlushCache) => {
+            Event::LabCommand { verb, words }
+                if parse_command(&verb, &words) == Ok(UserCommand::FlushCache) =>
+            {
                 self.flush_cache(context)
             }
             _ => {}

@@ -31,7 +31,7 @@ fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Timed
     for second in recent.one_second_periods() {
         calls.extend(recent.trace_so_far.operations(second).iter().map(|call| call.invoked));
         let messages = recent.trace_so_far.messages(second);
-        for (arrow, _) in messages.iter().filter(|(arrow, _)| arrow.asks && arrow.from.is_node()) {
+        for (arrow, _) in messages.iter().filter(|(arrow, _)| arrow.is_request && arrow.from.is_node()) {
             if arrow.from == FRONT_END_NODE { &mut attempts } else { &mut reads }.push(arrow.sent);
         }
     }

@@ -115,7 +115,7 @@ impl Client {
                 let fact = |request: &ShopRequest| Fact::GaveUp { text: request.label().into() };
                 self.open_loop_client.give_up(number, fact, context);
             }
-            Event::Verb { verb, words: args } => self.on_user_command(&verb, &args, context),
+            Event::LabCommand { verb, words: args } => self.on_user_command(&verb, &args, context),
             _ => {}
         }
     }

@@ -92,7 +92,7 @@ mod tests {
     #[test]
     fn computed_values_equal_the_reference_values() {
         for figure in FIGURES {
-            let FigureReproductionMethod::Computed { names, parts, part } = figure.ours else {
+            let FigureReproductionMethod::Computed { names, parts, part } = figure.simulated else {
                 panic!("{} is not computed", figure.id)
             };
             let ours: Vec<CurvePoint> = (0..parts).flat_map(part).collect();

@@ -9,7 +9,7 @@ pub enum Invariant {
     #[always("paid once")]
     PaidAtMostOnce,
     /// Every workflow completes or is dead-lettered within a bounded time after all faults have healed.
-    #[always("every job ends", once_mended, only_claimed)]
+    #[always("every job ends", after_healing, only_claimed)]
     EveryWorkflowEnds,
     /// A workflow that crashes its workers is dead-lettered and does not block other workflows for long.
     #[always("others go on", only_claimed)]

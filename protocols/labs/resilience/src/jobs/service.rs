@@ -151,12 +151,12 @@ impl WorkflowService {
                 });
                 return self.unsynced_writes.on_synced(sync);
             }
-            Event::Verb { verb, .. } if &*verb == "deploy" => {
+            Event::LabCommand { verb, .. } if &*verb == "deploy" => {
                 self.apply_and_persist(DiskWrite::Deploy, context);
                 context.report_fact(Fact::Deploys { version: self.store.workflow_code_version() });
                 self.await_fsync(Change::CodeVersion(self.store.workflow_code_version()), context);
             }
-            Event::Verb { verb, .. } if &*verb == "blank" => {
+            Event::LabCommand { verb, .. } if &*verb == "blank" => {
                 if self.task_states.keys().filter(|job| job.is_poison()).count() >= MAX_OPEN_POISON_JOBS {
                     let reason = format!("{MAX_OPEN_POISON_JOBS} blank orders are already open").into();
                     return context.report_fact(Fact::CommandIgnored { reason });

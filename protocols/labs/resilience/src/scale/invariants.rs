@@ -18,10 +18,10 @@ pub enum Invariant {
     MonotonicReads,
     /// In the absence of faults, most orders complete within the latency target, which for the monolith is two
     /// replication rounds.
-    #[always("in time", once_mended)]
+    #[always("in time", after_healing)]
     LatencyTargetMet,
     /// In the absence of faults, adding a server never makes a client give up on an order.
-    #[always("growth stops nobody", once_mended)]
+    #[always("growth stops nobody", after_healing)]
     ScaleOutDropsNoOrders,
     /// Order throughput falls after a server is added, because the leader has one more follower to replicate to.
     #[sometimes("one server more, and fewer orders")]

@@ -152,7 +152,9 @@ impl Server {
                 self.journal.on_synced(sync, context);
                 self.advance_commit_index(context);
             }
-            Event::Verb { words, .. } if let Some(Ok(server)) = words.first().map(|word| word.parse()) => {
+            Event::LabCommand { words, .. }
+                if let Some(Ok(server)) = words.first().map(|word| word.parse()) =>
+            {
                 self.add_server(server, context)
             }
             _ => {}

@@ -66,7 +66,7 @@ impl OperatorConsole {
             }
             Event::Timer(_) => self.on_status_timer(context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
-            Event::Verb { words, .. } => {
+            Event::LabCommand { words, .. } => {
                 let Some(Ok(node)) = words.first().map(|word| word.parse()) else { return };
                 self.on_planned_restart(node, context);
             }

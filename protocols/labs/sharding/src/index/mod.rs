@@ -102,7 +102,7 @@ pub enum Timer {
     relations = lab::relations,
     without(figures),
     nodes = 1 + settings.index + settings.storage,
-    quiet = ["requests=off"],
+    no_load_settings = ["requests=off"],
     scan = monitor::find_violations
 )]
 impl Protocol for MetadataOutageLab {

@@ -75,10 +75,10 @@ fn lookup_load_panel(
 
 /// Returns the periods between a command that partitions the network and the next that heals it.
 fn partitions(past: &TraceSoFar<'_>) -> Vec<(Time, Time)> {
-    let commands = past.trace().story.marks.iter().take_while(|mark| mark.event < past.next_event_id());
+    let commands = past.trace().timeline.marks.iter().take_while(|mark| mark.event < past.next_event_id());
     let mut periods: Vec<(Time, Time)> = Vec::new();
     for mark in commands {
-        if let Some(sim::command::Command::Cut { span, .. }) = mark.command() {
+        if let Some(sim::command::Command::Partition { span, .. }) = mark.command() {
             periods.push((mark.at, span.map_or(past.now(), |span| past.now().min(mark.at + span))));
         } else if matches!(&*mark.word, "mend" | "heal") {
             periods.iter_mut().for_each(|(_, end)| *end = mark.at.min(*end));

@@ -167,7 +167,7 @@ mod tests {
     /// Computes a figure's values as (curve index, x, y).
     fn ours(id: &str) -> Vec<CurvePoint> {
         let figure = FIGURES.iter().find(|figure| figure.id == id).unwrap();
-        let FigureReproductionMethod::Computed { parts, part, .. } = figure.ours else {
+        let FigureReproductionMethod::Computed { parts, part, .. } = figure.simulated else {
             panic!("{id} is not computed")
         };
         (0..parts).flat_map(part).collect()

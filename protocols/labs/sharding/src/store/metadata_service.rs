@@ -97,7 +97,7 @@ impl MetadataService {
                     });
                 }
             }
-            Event::Verb { verb, words: arguments } => self.on_user_command(&verb, &arguments, context),
+            Event::LabCommand { verb, words: arguments } => self.on_user_command(&verb, &arguments, context),
             _ => {}
         }
     }

@@ -99,7 +99,7 @@ pub enum Timer {
     spares = settings.spares,
     figures = crate::placement::figures,
     roles = ["map", "hottest"],
-    quiet = ["load=off"],
+    no_load_settings = ["load=off"],
     parse_verb = lab::validate_command_arguments
 )]
 impl Protocol for ShardingLab {

@@ -23,7 +23,7 @@ sim::measures! {
     /// The median latency of completed requests.
     latency_p50 in "ms" = answers.latency_percentile_ms(50);
     /// Messages sent per saved step.
-    messages = trace.story.arrows.len() as f64 / saved;
+    messages = trace.timeline.arrows.len() as f64 / saved;
 }
 
 /// Returns the (step, loss) of the run's last checkpoint, or `None` if none was saved.

@@ -43,7 +43,7 @@ fn measure_commit_round_trips(part_index: u32) -> Vec<CurvePoint> {
         .set(COMMIT_MODE_SETTING_BY_CURVE[curve])
         .command(&format!("1s take c1 {} 10", names[..accounts as usize].join(" ")))
         .run(Span::secs(3));
-    let latencies = trace.story.operations.iter().filter(|it| it.is_ok()).filter_map(|it| it.latency());
+    let latencies = trace.timeline.operations.iter().filter(|it| it.is_ok()).filter_map(|it| it.latency());
     // Subtract the client's round trip to the worker and the transaction's reads, which are not part of the
     // commit.
     latencies.map(|latency| (curve, f64::from(accounts), latency.0 as f64 / 20e6 - 2.0)).collect()

@@ -20,7 +20,7 @@ pub enum Invariant {
     #[always("no account is overdrawn")]
     NoAccountOverdrawn,
     /// Once all faults have healed, every accepted order completes or is compensated within a bounded time.
-    #[always("every order ends", once_mended)]
+    #[always("every order ends", after_healing)]
     EveryOrderEnds,
     /// An order charges the account, books the seat and pays the seller.
     #[sometimes("an order is done")]

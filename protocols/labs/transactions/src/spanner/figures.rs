@@ -33,7 +33,7 @@ fn commit_latency_ms(settings: &str) -> Option<f64> {
         .set(settings)
         .command("3s add c1 ann 10")
         .run(Span::secs(6));
-    let commit = trace.story.operations.iter().find(|operation| operation.is_ok())?;
+    let commit = trace.timeline.operations.iter().find(|operation| operation.is_ok())?;
     // Subtract the round trip of the read that precedes the commit.
     Some(commit.latency()?.milliseconds() - 0.2)
 }

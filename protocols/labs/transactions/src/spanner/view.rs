@@ -95,7 +95,7 @@ fn clocks_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
             _ => None,
         });
         let marks = [mark(wall, "clock".into(), Emphasis::Plain)].into_iter().chain(given).collect();
-        Some(ClockOffsetRow { actor, marks, doubt: Some((offset(now.earliest), offset(now.latest))) })
+        Some(ClockOffsetRow { actor, marks, uncertainty: Some((offset(now.earliest), offset(now.latest))) })
     };
     let rows = cluster.running(Actor::replica).filter_map(row).collect();
     StatePanel {

@@ -99,12 +99,12 @@ fn commit_cost_points(case: u32) -> Vec<CurvePoint> {
         let syncs = trace.events.iter().filter(|event| event.kind == EventKind::DiskSynced);
         syncs.filter(|event| event.actor == Some(node)).count() as u64
     };
-    let kinds = &trace.story.kinds;
+    let kinds = &trace.timeline.kinds;
     let messages = |from, to| {
         let ours = |kind: u16| {
             kinds.get(usize::from(kind)).is_some_and(|it| COMMIT_PROTOCOL_MESSAGE_KINDS.contains(it))
         };
-        let between = trace.story.arrows.iter().filter(|arrow| (arrow.from, arrow.to) == (from, to));
+        let between = trace.timeline.arrows.iter().filter(|arrow| (arrow.from, arrow.to) == (from, to));
         between.filter(|arrow| ours(arrow.kind)).count() as u64
     };
     // Subtract the coordinator's incarnation record, which is forced before any transaction.

@@ -30,7 +30,7 @@ pub enum Invariant {
     NoOrphanedLocks,
     /// Once all faults have healed, every in-doubt participant learns the outcome within a bounded time (Bernstein et
     /// al., AC5).
-    #[always("doubt ends", once_mended)]
+    #[always("doubt ends", after_healing)]
     InDoubtResolved,
     /// A coordinator crashes before it decides, leaving the participants that voted yes in doubt.
     #[sometimes("a coordinator goes between the votes and the decision")]

@@ -259,7 +259,7 @@ impl Node {
                 }
             }
             Event::DiskFailed { full } => sim::kit::abort_on_disk_failure(full, context),
-            Event::Timer(_) | Event::Verb { .. } => {}
+            Event::Timer(_) | Event::LabCommand { .. } => {}
         }
     }
 

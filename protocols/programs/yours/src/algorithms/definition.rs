@@ -334,7 +334,7 @@ impl Header {
             example.push(pair.map_or(word, |(_, example)| example));
         }
         let usage = format!("{name} c1 {}", example.join(" ")).trim_end().to_owned();
-        if !matches!(sim::command::parse_command(&usage), Ok(sim::command::Command::Verb { .. })) {
+        if !matches!(sim::command::parse_command(&usage), Ok(sim::command::Command::LabCommand { .. })) {
             return Err(format!(
                 "“{name}” cannot be the name of a request, because it is not a free command word"
             ));

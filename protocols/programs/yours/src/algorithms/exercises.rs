@@ -1,7 +1,7 @@
 //! The “be the node” exercise on causal broadcast: a stamped message arrives, and is delivered or held back.
 
 use sim::debug::{self, Key, Root, Tree};
-use sim::lab::Running;
+use sim::lab::Simulation;
 use sim::lab::cases::{Call, Harm, NodeExercise, Question, Script, Situation};
 use sim::prelude::drawing::*;
 use std::sync::OnceLock;
@@ -204,7 +204,7 @@ impl Arrival {
 }
 
 /// Reads `self.vector[origin]` from the program on `node`.
-fn delivered_count(cluster: &dyn Running, node: ActorId, origin: ActorId) -> Option<i64> {
+fn delivered_count(cluster: &dyn Simulation, node: ActorId, origin: ActorId) -> Option<i64> {
     let path = [Key::Field("vector".into()), Key::text(&origin.to_string())];
     match debug::read(cluster, Root::State(node), &path, None)? {
         Tree::Int(count) => Some(count),

@@ -11,7 +11,7 @@ use sim::command::{Command, CommandError, TimedCommand};
 use sim::environment::sites::Sites;
 use sim::figure::{Figure, Plot};
 use sim::lab::code::{ProgramError, TrivialProgram};
-use sim::lab::{Invariant, MeasureSpec, Pothole, RunSetup, Running};
+use sim::lab::{Invariant, MeasureSpec, Pothole, RunSetup, Simulation};
 use sim::names::DisplayNames;
 use sim::prelude::*;
 use sim::protocol::ActorCounts;
@@ -192,7 +192,7 @@ impl Lab for Algorithm {
         timers() -> &'static [&'static str];
         roles() -> &'static [&'static str];
         population(parameters: &Parameters) -> ActorCounts;
-        start(setup: RunSetup) -> Box<dyn Running>;
+        start(setup: RunSetup) -> Box<dyn Simulation>;
         measure(trace: &Trace, end: Time) -> Vec<f64>;
         quick() -> &'static [&'static str];
         quiet() -> &'static [&'static str];

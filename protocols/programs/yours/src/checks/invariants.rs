@@ -16,11 +16,11 @@ pub enum Invariant {
     #[always("nothing made up", only_claimed)]
     NoFabricatedValues,
     /// Once all faults have healed and `convergence_time` has passed, every read includes every acknowledged value.
-    #[always("nothing lost", once_mended, only_claimed)]
+    #[always("nothing lost", after_healing, only_claimed)]
     NoLostWrites,
     /// Once all faults have healed and `convergence_time` has passed, a read returns the sum of all acknowledged additions.
     /// Recent additions and those with an unknown outcome may or may not be counted.
-    #[always("the sum is right", once_mended, only_claimed)]
+    #[always("the sum is right", after_healing, only_claimed)]
     CounterMatchesAdditions,
     /// No client is granted the lock until the previous holder has asked to release it.
     #[always("one holder", only_claimed)]
@@ -35,7 +35,7 @@ pub enum Invariant {
     #[always("nothing skipped", only_claimed)]
     NoSkippedMessages,
     /// Once all faults have healed, requests of every type succeed again.
-    #[always("requests are served", once_mended, only_claimed)]
+    #[always("requests are served", after_healing, only_claimed)]
     RequestsServedAfterHealing,
     /// A node restarts with only the data on its disk.
     #[sometimes("a node starts again")]

@@ -164,7 +164,7 @@ pub(crate) fn node_loss_scripts(settings: &Settings) -> Vec<Vec<TimedCommand>> {
     let script = |node| {
         let who = ActorSelector::Actor(node);
         let steps = [
-            Some((cut, Command::Cut { groups: vec![vec![who.clone()]], span: None })),
+            Some((cut, Command::Partition { groups: vec![vec![who.clone()]], span: None })),
             may_crash.then_some((crash, Command::Crash { who, keep: None, torn: false })),
             Some((heal, Command::Heal(Vec::new()))),
         ];

@@ -19,7 +19,7 @@ sim::measures! {
     /// The 99th percentile of the time from a request to its response.
     latency_99 in "ms" = answers.latency_percentile_ms(99);
     /// The average number of messages between nodes, and between nodes and services, per client request.
-    messages = server_to_server_message_count(trace) as f64 / trace.story.operations.len() as f64;
+    messages = server_to_server_message_count(trace) as f64 / trace.timeline.operations.len() as f64;
     /// The number of times that an error in the program stopped a node.
     mistakes = count_facts!(trace, Fact::Fails { .. });
 }
@@ -27,10 +27,10 @@ sim::measures! {
 /// Counts the messages between nodes, and between nodes and services.
 fn server_to_server_message_count(trace: &Trace) -> usize {
     // Services are numbered like clients, but send messages without ever invoking an operation.
-    let clients = BTreeSet::from_iter(trace.story.operations.iter().map(|operation| operation.client));
-    let senders: BTreeSet<ActorId> = trace.story.arrows.iter().map(|arrow| arrow.from).collect();
+    let clients = BTreeSet::from_iter(trace.timeline.operations.iter().map(|operation| operation.client));
+    let senders: BTreeSet<ActorId> = trace.timeline.arrows.iter().map(|arrow| arrow.from).collect();
     let is_server = |actor: ActorId| actor.is_node() || senders.contains(&actor) && !clients.contains(&actor);
-    trace.story.arrows.iter().filter(|arrow| is_server(arrow.from) && is_server(arrow.to)).count()
+    trace.timeline.arrows.iter().filter(|arrow| is_server(arrow.from) && is_server(arrow.to)).count()
 }
 
 sim::plots! {

@@ -8,7 +8,7 @@ use crate::actors::message::Message;
 use crate::actors::node::Node;
 use crate::languages::python::PythonNode;
 use crate::{Actor, Event, Fact, Timer, UserProgramProtocol};
-use sim::Running as _;
+use sim::Simulation as _;
 use sim::command::moves::Granularity;
 use sim::command::{ActorSelector, Command, MessageSelector};
 use sim::lab::every_order::{Refusal, Request, Task};
@@ -246,7 +246,10 @@ impl Actors {
             Move::Request(actor) => {
                 let command = &self.requests[usize::from(actor)][local.requests_sent as usize];
                 let request = Request::of(command).expect("only requests are listed");
-                Stimulus::Event(Event::Verb { verb: request.verb.into(), words: request.words.to_vec() })
+                Stimulus::Event(Event::LabCommand {
+                    verb: request.verb.into(),
+                    words: request.words.to_vec(),
+                })
             }
             Move::Deliver(number) => {
                 let Envelope { from, message, .. } = &self.envelopes[number as usize];

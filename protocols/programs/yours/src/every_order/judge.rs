@@ -11,7 +11,7 @@ use sim::lab::every_order::{Refusal, Request, RequestResult, Response, Task};
 use sim::prelude::*;
 use sim::protocol::MonitorEvent;
 use sim::trace::HistoryStep;
-use sim::{Monitor as _, Running as _};
+use sim::{Monitor as _, Simulation as _};
 
 /// The nominal size of a monitor with its workload's checker.
 const RECORD_BYTES: u64 = 12_000;
@@ -53,7 +53,7 @@ impl Report {
 
     pub fn add_operations(&mut self, trace: &Trace) {
         for (_, HistoryStep::Invoked(id) | HistoryStep::Completed(id)) in &trace.history {
-            let operation = &trace.story.operations[id.0 as usize];
+            let operation = &trace.timeline.operations[id.0 as usize];
             self.operations.push((operation.clone(), Response::of(operation, trace)));
         }
     }

@@ -24,7 +24,7 @@ pub(crate) use table::push_json;
 
 use crate::settings::{Settings, WorkloadKind};
 use bursts::Overtaking;
-use sim::Running as _;
+use sim::Simulation as _;
 use sim::command::moves::Granularity;
 use sim::lab::every_order::{Refusal, Started, Task};
 

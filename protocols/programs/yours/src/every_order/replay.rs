@@ -6,7 +6,7 @@ use super::{Precision, World};
 use sim::command::moves::{ModeCommand, Obstacle};
 use sim::command::{ActorSelector, Command, TimedCommand};
 use sim::trace::TraceRecorder;
-use sim::{RunPosition, Running as _};
+use sim::{RunPosition, Simulation as _};
 
 /// The moves that `world` offers, as far as the search knows them. `state` is the same cluster in the search's terms.
 pub(super) fn offered_moves(world: &World, actors: &Actors, state: &State) -> Vec<(Command, Move)> {

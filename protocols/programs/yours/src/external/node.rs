@@ -141,7 +141,7 @@ impl ExternalNode {
                 }
             }
             Event::DiskFailed { full } => return sim::kit::abort_on_disk_failure(full, context),
-            Event::Verb { .. } => {}
+            Event::LabCommand { .. } => {}
         }
         self.run_pending_steps(is_alarm, context);
     }

@@ -8,7 +8,7 @@ use sim::command::moves::{Granularity, ModeCommand, Obstacle, WaitingMessage};
 use sim::lab::every_order::Request;
 use sim::trace::timeline_data::{OperationOutcome, OperationRecord};
 use sim::view::ActorStatus;
-use sim::{ActorId, Command, EventId, Lab, RunPosition, Running, TimedCommand, Trace, TraceRecorder};
+use sim::{ActorId, Command, EventId, Lab, RunPosition, Simulation, TimedCommand, Trace, TraceRecorder};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -24,7 +24,7 @@ pub type Observation = (End, Vec<String>);
 /// A run in move mode, with what is left of its scope.
 pub struct Position {
     lab: &'static dyn Lab,
-    simulation: Box<dyn Running>,
+    simulation: Box<dyn Simulation>,
     trace: Trace,
     left: Scope,
     has_failed: bool,
@@ -106,7 +106,7 @@ impl Position {
     }
 
     fn pending(&self) -> impl Iterator<Item = &OperationRecord> {
-        self.trace.story.operations.iter().filter(|operation| operation.completed.is_none())
+        self.trace.timeline.operations.iter().filter(|operation| operation.completed.is_none())
     }
 
     pub fn after(&self, command: &Command) -> Self {
@@ -149,7 +149,7 @@ impl Position {
     }
 
     pub fn operations(&self) -> &[OperationRecord] {
-        &self.trace.story.operations
+        &self.trace.timeline.operations
     }
 }
 
@@ -168,8 +168,8 @@ fn spend(allowance: &mut Allowance) {
 }
 
 /// The first event that violates a safety guarantee.
-pub fn first_failure(lab: &'static dyn Lab, simulation: &dyn Running, trace: &Trace) -> Option<EventId> {
-    let is_safety = |invariant: usize| !lab.once_mended().contains(&lab.invariants()[invariant].name);
+pub fn first_failure(lab: &'static dyn Lab, simulation: &dyn Simulation, trace: &Trace) -> Option<EventId> {
+    let is_safety = |invariant: usize| !lab.after_healing().contains(&lab.invariants()[invariant].name);
     let violation = trace.violations.iter().find(|violation| is_safety(violation.invariant));
 
     let mut checker = LiveChecker::new(lab, simulation.parameters());
@@ -186,7 +186,7 @@ pub fn first_failure(lab: &'static dyn Lab, simulation: &dyn Running, trace: &Tr
 /// Each client's requests and responses up to the event `last`, without their times.
 pub fn responses(trace: &Trace, last: EventId) -> Vec<String> {
     let mut operations =
-        Vec::from_iter(trace.story.operations.iter().filter(|operation| operation.invoked_by <= last));
+        Vec::from_iter(trace.timeline.operations.iter().filter(|operation| operation.invoked_by <= last));
     operations.sort_by_key(|operation| operation.client);
 
     let describe = |operation: &OperationRecord| {

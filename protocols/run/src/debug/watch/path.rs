@@ -3,7 +3,7 @@
 //! A user cannot tell a record from a map by looking, so `.term` and `["term"]` select the same part of either.
 
 use crate::debug::{Key, Path, Root, Tree, TreeWriter};
-use sim::{ActorId, Running};
+use sim::{ActorId, Simulation};
 
 /// The value that is shown while the path leads nowhere.
 pub(super) const MISSING: &str = "(no such value)";
@@ -64,7 +64,7 @@ impl PathExpression {
     /// The value, if there is one, and the number of parts that were read.
     pub fn read(
         &mut self,
-        simulation: &dyn Running,
+        simulation: &dyn Simulation,
         actor: ActorId,
         previous: Option<&Tree>,
     ) -> (Option<Tree>, u64) {

@@ -76,7 +76,7 @@ fn add_messages(
     part: &ExportSelection,
     lines: &mut Vec<DiagramLine>,
 ) -> Result<(), ExportError> {
-    let story = &source.trace.story;
+    let story = &source.trace.timeline;
     let range = story.arrow_indices_between(part.from, part.to);
     let drawn = range.clone().zip(story.arrows.range(range));
     let drawn = drawn.filter(|(_, arrow)| part.includes_arrow(arrow));
@@ -92,7 +92,7 @@ fn add_messages(
     }
     for (_, arrow) in drawn {
         let over = arrow.ended <= part.to;
-        let line = match (arrow.end, arrow.asks) {
+        let line = match (arrow.end, arrow.is_request) {
             (end, _) if end.is_lost() && over => "-x",
             (MessageOutcome::InFlight, _) => "-)",
             _ if !over => "-)",
@@ -127,8 +127,9 @@ fn add_notes_for_significant_facts(
     let facts = trace
         .facts
         .range(trace.facts.first_fact_index_from_event(first)..trace.facts.first_fact_index_from_event(last));
-    let told = facts
-        .filter(|fact| fact.matters && part.includes_actor(fact.actor) && part.includes_event(fact.event));
+    let told = facts.filter(|fact| {
+        fact.is_key_event && part.includes_actor(fact.actor) && part.includes_event(fact.event)
+    });
     lines.extend(told.map(|fact| DiagramLine {
         at: fact.at,
         same_time_sort_key: (fact.event, 1),
@@ -138,14 +139,18 @@ fn add_notes_for_significant_facts(
 
 /// Adds a note with the result of each client operation, because the response arrow shows only the message type.
 fn add_result_notes(source: &ExportSource<'_>, part: &ExportSelection, lines: &mut Vec<DiagramLine>) {
-    for operation in &source.trace.story.operations {
+    for operation in &source.trace.timeline.operations {
         let (Some(at), Some(event)) = (operation.completed, operation.completed_by) else { continue };
         let within = at >= part.from && at <= part.to;
         if !within || !part.includes_actor(operation.client) || !part.includes_event(event) {
             continue;
         }
         // Skip results that the lab already reports as a significant fact.
-        if source.trace.facts.iter_for_event(event).any(|fact| fact.matters && fact.actor == operation.client)
+        if source
+            .trace
+            .facts
+            .iter_for_event(event)
+            .any(|fact| fact.is_key_event && fact.actor == operation.client)
         {
             continue;
         }

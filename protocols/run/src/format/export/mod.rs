@@ -155,7 +155,7 @@ pub struct ExportSelection {
 impl ExportSelection {
     /// Selects the whole trace.
     pub fn whole_trace(trace: &Trace) -> Self {
-        Self::time_range(Time::ZERO, trace.story.end)
+        Self::time_range(Time::ZERO, trace.timeline.end)
     }
 
     /// Selects all actors in a time range.
@@ -190,14 +190,14 @@ impl ExportSelection {
 
     /// The lanes of the selected actors, from top to bottom.
     fn selected_lanes<'t>(&self, trace: &'t Trace) -> Vec<&'t sim::trace::timeline_data::TimelineLane> {
-        trace.story.lanes.iter().filter(|lane| self.includes_actor(lane.actor)).collect()
+        trace.timeline.lanes.iter().filter(|lane| self.includes_actor(lane.actor)).collect()
     }
 
     /// The commands in the time range, except client requests, which are drawn on the clients' lanes.
     fn included_commands<'t>(&'t self, trace: &'t Trace) -> impl Iterator<Item = &'t ExecutedCommand> {
         let within =
             |mark: &&ExecutedCommand| mark.at >= self.from && mark.at <= self.to && !mark.is_client_request();
-        trace.story.marks.iter().filter(within)
+        trace.timeline.marks.iter().filter(within)
     }
 }
 

@@ -249,7 +249,7 @@ fn write_message_flows(
     slice_starts: &SortedMap<u64, (u64, u64)>,
     records: &mut ChromeTraceWriter,
 ) {
-    let story = &source.trace.story;
+    let story = &source.trace.timeline;
     let range = story.arrow_indices_between(part.from, part.to);
     for (id, arrow) in range.clone().zip(story.arrows.range(range)) {
         if !part.includes_arrow(&arrow) {
@@ -290,7 +290,7 @@ fn write_operation_slices(
     process_ids: &SortedMap<ActorId, u64>,
     records: &mut ChromeTraceWriter,
 ) {
-    let story = &source.trace.story;
+    let story = &source.trace.timeline;
     for operation in &story.operations {
         let Some(process) = process_ids.get(&operation.client) else { continue };
         let (from, to) = (operation.invoked, operation.completed.unwrap_or(Time::MAX));

@@ -26,7 +26,7 @@ const MAX_VECTOR_CLOCK_ENTRIES: u64 = 64_000_000;
 /// Returns the index of the ShiViz host that an event belongs to: the index of its actor's lane, or one past the last lane for a
 /// command. Returns `None` for an event with no host, such as the loss of a message.
 fn shiviz_host_index(source: &ExportSource<'_>, record: EventRecord) -> Option<usize> {
-    let lanes = &source.trace.story.lanes;
+    let lanes = &source.trace.timeline.lanes;
     match record.kind {
         EventKind::Command(_) => Some(lanes.len()),
         // No actor observes the loss of a message.
@@ -42,7 +42,7 @@ fn shiviz_host_index(source: &ExportSource<'_>, record: EventRecord) -> Option<u
 pub fn export_shiviz(source: &ExportSource<'_>, part: &ExportSelection) -> Result<String, ExportError> {
     let trace = source.trace;
     let range = part.event_indices(trace);
-    let lanes: Vec<ActorId> = trace.story.lanes.iter().map(|lane| lane.actor).collect();
+    let lanes: Vec<ActorId> = trace.timeline.lanes.iter().map(|lane| lane.actor).collect();
     let hosts = lanes.len() + 1;
     let written = |id: EventId, host: usize| {
         part.includes_event(id) && lanes.get(host).is_none_or(|actor| part.includes_actor(*actor))

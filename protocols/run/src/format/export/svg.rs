@@ -79,7 +79,7 @@ pub fn export_svg(
     selection: &ExportSelection,
     style: &DiagramStyle,
 ) -> Result<String, ExportError> {
-    let story = &source.trace.story;
+    let story = &source.trace.timeline;
     let lanes = selection.selected_lanes(source.trace);
     if lanes.is_empty() {
         return Err(ExportError::Nothing(selection.from, selection.to));
@@ -476,7 +476,7 @@ impl SvgWriter<'_> {
         let facts = trace.facts.range(
             trace.facts.first_fact_index_from_event(first)..trace.facts.first_fact_index_from_event(last),
         );
-        let facts = facts.filter(|fact| fact.matters && self.selection.includes_event(fact.event));
+        let facts = facts.filter(|fact| fact.is_key_event && self.selection.includes_event(fact.event));
         let facts: Vec<_> = facts.take(MAX_EVENT_MARKERS).collect();
         for fact in facts {
             let Some(y) = self.lane_y_by_actor.get(&fact.actor).copied() else { continue };
@@ -495,7 +495,7 @@ impl SvgWriter<'_> {
 
     fn draw_operations(&mut self) {
         let mut label_ends: SortedMap<ActorId, f64> = SortedMap::new();
-        for operation in &self.source.trace.story.operations {
+        for operation in &self.source.trace.timeline.operations {
             let until = operation.completed.unwrap_or(self.selection.to);
             let within = operation.invoked <= self.selection.to && until >= self.selection.from;
             let asked = self.selection.cone.as_ref().is_none_or(|cone| {

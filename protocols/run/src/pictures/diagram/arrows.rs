@@ -60,7 +60,7 @@ pub(super) fn add(source: &Source<'_>, annotations: &Annotations, diagram: &mut 
     let mut messages = Vec::new();
     for id in source.replay.messages() {
         tally.total += 1;
-        let Some(mut record) = source.trace.story.arrow(id) else { continue };
+        let Some(mut record) = source.trace.timeline.arrow(id) else { continue };
         if record.end_event >= source.window.end {
             record.end = MessageOutcome::InFlight;
         }
@@ -124,8 +124,9 @@ fn reason_to_hide(source: &Source<'_>, message: &Message<'_>) -> Option<HiddenRe
 
     let is_among = |kinds: &[String]| source.is_among(record, kinds);
     // A prompt response to something that happened before the diagram would only be a loose end.
-    let is_loose_end =
-        record.sent_by < source.window.start && !record.asks && record.ended.since(record.sent) < MIN_BREAK;
+    let is_loose_end = record.sent_by < source.window.start
+        && !record.is_request
+        && record.ended.since(record.sent) < MIN_BREAK;
 
     // The learner has to deal with whatever is in an inbox, however dull.
     let is_in_play = source.spells.has_held(record);
@@ -220,7 +221,7 @@ fn choose_actors(source: &Source<'_>, messages: &[Message<'_>]) -> Vec<ActorId> 
         .chain(messages.iter().filter(|message| message.mark.is_some()).flat_map(ends));
 
     // In a small cluster every node has a lane from the start, so that the lanes stay where they are.
-    let started = source.trace.story.lanes.iter().filter(|lane| {
+    let started = source.trace.timeline.lanes.iter().filter(|lane| {
         lane.actor.is_node() && lane.bands.first().is_some_and(|band| band.event < source.window.end)
     });
     let mut nodes: Vec<ActorId> = started.map(|lane| lane.actor).collect();
@@ -295,7 +296,7 @@ fn fold<'a>(source: &Source<'_>, annotations: &Annotations, messages: Vec<Messag
 
 fn arrows(source: &Source<'_>, actors: &[ActorId], messages: Vec<Message<'_>>) -> Vec<Arrow> {
     let lane = |actor: ActorId| actors.iter().position(|other| *other == actor).unwrap_or_default();
-    let flights = &source.playback.view().flights;
+    let flights = &source.playback.view().in_flight;
     let mut coloured_values = Vec::new();
     let mut arrows: Vec<Arrow> = Vec::new();
     for message in messages {

@@ -1,7 +1,7 @@
 //! Finds the periods in which an actor's field has a value, such as the time that a node spends in a critical section.
 
 use sim::ids::{ActorId, EventId};
-use sim::lab::Running;
+use sim::lab::Simulation;
 
 use super::{FieldBarSpec, MessageDiagram, Period, PeriodKind, Tint};
 
@@ -34,7 +34,7 @@ impl FieldBars {
     }
 
     /// Starts and ends the bars of `actor` after `event`, which is `None` at the start of the replay.
-    pub fn observe(&mut self, simulation: &dyn Running, actor: ActorId, event: Option<EventId>) {
+    pub fn observe(&mut self, simulation: &dyn Simulation, actor: ActorId, event: Option<EventId>) {
         if self.is_unused() {
             return;
         }

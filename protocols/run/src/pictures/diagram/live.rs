@@ -105,7 +105,7 @@ impl LiveDiagram {
     fn window_in(&self, trace: &Trace) -> Range<EventId> {
         let events = self.marks.iter().flat_map(|target| &target.events).copied();
         let messages = self.marks.iter().flat_map(|target| &target.messages);
-        let sends = messages.filter_map(|message| trace.story.arrow(*message)).map(|arrow| arrow.sent_by);
+        let sends = messages.filter_map(|message| trace.timeline.arrow(*message)).map(|arrow| arrow.sent_by);
         let (end, length) = match events.chain(sends).max().filter(|_| self.spec.is_limited_to_marks) {
             Some(last) => (self.reached.0.min(last.0 + EVENTS_AFTER_MARKS), MAX_EVENTS_FOR_MARKS),
             None => (self.reached.0, MAX_EVENTS),
@@ -119,7 +119,7 @@ impl LiveDiagram {
 
 /// The number of messages that were sent before `event`.
 fn messages_before(trace: &Trace, event: EventId) -> u64 {
-    let arrows = &trace.story.arrows;
+    let arrows = &trace.timeline.arrows;
     let Some(record) = trace.event(event) else { return arrows.len() as u64 };
     let earlier = arrows.partition_point(|arrow| arrow.sent < record.at);
     let at_once =

@@ -348,7 +348,7 @@ impl Source<'_> {
 
     /// The position of the first mark that points at a message, or at its loss.
     fn mark_of(&self, message: MessageId) -> Option<usize> {
-        let loss = self.trace.story.arrow(message).filter(|arrow| arrow.end.is_lost());
+        let loss = self.trace.timeline.arrow(message).filter(|arrow| arrow.end.is_lost());
         self.marks.iter().position(|target| {
             target.messages.contains(&message)
                 || loss.is_some_and(|arrow| target.events.contains(&arrow.end_event))
@@ -369,7 +369,7 @@ impl Source<'_> {
     }
 
     fn kind_of(&self, message: &MessageArrow) -> &'static str {
-        self.trace.story.kinds.get(usize::from(message.kind)).copied().unwrap_or_default()
+        self.trace.timeline.kinds.get(usize::from(message.kind)).copied().unwrap_or_default()
     }
 
     /// Whether `kinds` has the ID of a message's kind, or an alias of it.

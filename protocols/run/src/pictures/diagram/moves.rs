@@ -23,7 +23,7 @@ impl Spells {
 
     pub fn before(trace: &Trace, end: EventId) -> Self {
         let mut spells: Vec<Range<EventId>> = Vec::new();
-        let commands = trace.story.marks.iter().take_while(|command| command.event < end);
+        let commands = trace.timeline.marks.iter().take_while(|command| command.event < end);
         for command in commands
             .filter(|command| &*command.word == sim::command::moves::KEYWORD && !command.nothing_to_do)
         {
@@ -58,7 +58,7 @@ impl Spells {
 
 /// Whether a move was made after `earlier`, up to `event`.
 pub(super) fn is_move_between(source: &Source<'_>, earlier: EventId, event: EventId) -> bool {
-    let commands = &source.trace.story.marks;
+    let commands = &source.trace.timeline.marks;
     let latest = commands[..commands.partition_point(|command| command.event <= event)].last();
     latest.is_some_and(|command| command.event > earlier && source.spells.contains(command.event))
 }
@@ -70,7 +70,7 @@ pub(super) fn notes(source: &Source<'_>) -> Vec<(EventId, String)> {
     let is_wanted = |event: EventId| source.window.contains(&event) && source.spells.contains(event);
 
     let mut notes = Vec::new();
-    for command in trace.story.marks.iter().filter(|command| is_wanted(command.event)) {
+    for command in trace.timeline.marks.iter().filter(|command| is_wanted(command.event)) {
         let Some(Command::Fire { timer, .. }) = command.command() else { continue };
         let of_move = (command.event.0 + 1..source.window.end.0).map(EventId);
         let mut of_move = of_move.take_while(|event| !is_move_between(source, command.event, *event));
@@ -88,7 +88,7 @@ pub(super) fn notes(source: &Source<'_>) -> Vec<(EventId, String)> {
         return notes;
     }
 
-    for lane in trace.story.lanes.iter().filter(|lane| lane.actor.is_node()) {
+    for lane in trace.timeline.lanes.iter().filter(|lane| lane.actor.is_node()) {
         for pair in lane.bands.windows(2).filter(|pair| is_wanted(pair[1].event)) {
             let Some((before, after)) = role_in(&pair[0]).zip(role_in(&pair[1])) else { continue };
             if before.label == after.label {
@@ -117,7 +117,7 @@ fn has_bar(rank: RoleCategory) -> bool {
 pub(super) fn role_periods(source: &Source<'_>, diagram: &MessageDiagram) -> Vec<Period> {
     let mut periods = Vec::new();
     for (lane, actor) in diagram.lanes.iter().map(|lane| lane.actor).enumerate() {
-        let bands = source.trace.story.lane(actor).map_or(&[][..], |lane| &lane.bands);
+        let bands = source.trace.timeline.lane(actor).map_or(&[][..], |lane| &lane.bands);
         for (index, band) in bands.iter().enumerate() {
             let end = bands.get(index + 1).map(|next| next.event);
             if let Some(role) = role_in(band).filter(|role| has_bar(role.rank))

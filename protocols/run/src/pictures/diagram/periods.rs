@@ -60,7 +60,7 @@ fn actor_tint(source: &Source<'_>, actor: ActorId) -> Tint {
 }
 
 fn operations(source: &Source<'_>, diagram: &MessageDiagram) -> Vec<Period> {
-    let all = &source.trace.story.operations;
+    let all = &source.trace.timeline.operations;
     let invoked = &all[..all.partition_point(|operation| operation.invoked_by < source.window.end)];
     let is_drawn = |event: EventId| {
         diagram.arrows.iter().any(|arrow| arrow.sent_by == event || arrow.ended_by == Some(event))
@@ -89,7 +89,7 @@ fn operations(source: &Source<'_>, diagram: &MessageDiagram) -> Vec<Period> {
 
 /// The periods in which an actor is down or paused.
 fn stops(source: &Source<'_>, lane: usize, actor: ActorId) -> Vec<Period> {
-    let bands = source.trace.story.lane(actor).map_or(&[][..], |lane| &lane.bands);
+    let bands = source.trace.timeline.lane(actor).map_or(&[][..], |lane| &lane.bands);
     let first = bands.partition_point(|band| band.event < source.window.start).saturating_sub(1);
     let last = bands.partition_point(|band| band.event < source.window.end);
 
@@ -114,7 +114,7 @@ fn stops(source: &Source<'_>, lane: usize, actor: ActorId) -> Vec<Period> {
 
 /// The periods in which an actor has one of the roles that the spec names.
 fn role_bars(source: &Source<'_>, lane: usize, actor: ActorId) -> Vec<Period> {
-    let bands = source.trace.story.lane(actor).map_or(&[][..], |lane| &lane.bands);
+    let bands = source.trace.timeline.lane(actor).map_or(&[][..], |lane| &lane.bands);
     let first = bands.partition_point(|band| band.event < source.window.start).saturating_sub(1);
     let last = bands.partition_point(|band| band.event < source.window.end);
 
@@ -145,7 +145,7 @@ pub(super) fn actors_stopped_by<'a>(
     source: &Source<'a>,
     event: EventId,
 ) -> impl Iterator<Item = ActorId> + use<'a> {
-    let stopped = source.trace.story.lanes.iter().filter(move |lane| {
+    let stopped = source.trace.timeline.lanes.iter().filter(move |lane| {
         lane.bands.get(lane.bands.partition_point(|band| band.event < event)).is_some_and(|band| {
             band.event == event && matches!(band.state, TimelineActorState::Down | TimelineActorState::Paused)
         })
@@ -204,7 +204,7 @@ fn lanes_of_links(diagram: &MessageDiagram, fault: &ActiveFault) -> Option<(usiz
 }
 
 fn congestion_label(source: &Source<'_>, period: &FaultPeriod) -> String {
-    let started_by = source.trace.story.marks.iter().find(|command| Some(command.event) == period.start);
+    let started_by = source.trace.timeline.marks.iter().find(|command| Some(command.event) == period.start);
     match started_by.and_then(ExecutedCommand::command) {
         Some(Command::Link { links: LinkSelector::All, quality: Some(quality), .. })
             if let Some(delay) = quality.delay
@@ -234,7 +234,7 @@ fn fault_periods(source: &Source<'_>, diagram: &MessageDiagram, period: &FaultPe
     {
         return Vec::new();
     }
-    if !matches!(fault.mend, Command::Mend(_)) {
+    if !matches!(fault.mend, Command::Reconnect(_)) {
         // A fault of the whole network names no actors.
         let lane = match fault.sides.first() {
             Some(side) => side.iter().find_map(|actor| diagram.lane_of(*actor)),

@@ -137,7 +137,7 @@ pub(super) fn add(
     note_operations(source, diagram, &arrow_ends, &mut annotations);
 
     let is_marked_itself = |event: EventId| {
-        let sends = |message| trace.story.arrow(message).is_some_and(|arrow| arrow.sent_by == event);
+        let sends = |message| trace.timeline.arrow(message).is_some_and(|arrow| arrow.sent_by == event);
         let mut marks = source.marks.iter().filter(|target| target.events.contains(&event));
         marks.any(|target| !target.messages.iter().copied().any(sends))
     };
@@ -157,7 +157,7 @@ pub(super) fn add(
             && !(source.spells.contains(event) && arrow_ends.contains(&event))
         {
             note = trace
-                .story
+                .timeline
                 .marks
                 .get(index as usize)
                 .map(|command| crate::moves::describe_executed(trace, command));
@@ -196,7 +196,7 @@ fn note_operations(
     arrow_ends: &SortedSet<EventId>,
     annotations: &mut Annotations,
 ) {
-    let operations = &source.trace.story.operations;
+    let operations = &source.trace.timeline.operations;
     for period in diagram.periods.iter().filter(|period| period.kind == PeriodKind::Operation) {
         let mut note = |event: EventId, text: String| {
             annotations.entry(event).or_default().note.get_or_insert(text);
@@ -260,7 +260,7 @@ fn assign_columns(
     arrow_ends: &SortedSet<EventId>,
 ) -> Vec<Column> {
     let delivered = diagram.arrows.iter().filter(|arrow| arrow.fate == MessageOutcome::Delivered);
-    let flights = delivered.filter_map(|arrow| source.trace.story.arrow(arrow.message));
+    let flights = delivered.filter_map(|arrow| source.trace.timeline.arrow(arrow.message));
     let fastest = flights.map(|flight| flight.ended.since(flight.sent)).min().unwrap_or(Span::ZERO);
     let min_break = MIN_BREAK.max(Span(fastest.0.saturating_mul(MIN_FLIGHTS_PER_BREAK)));
 

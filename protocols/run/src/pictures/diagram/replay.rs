@@ -142,14 +142,16 @@ impl Observer {
         while self.replay.simulation.events() < end {
             let event = self.replay.simulation.events();
             let may_change_faults = trace.event(event).is_some_and(|record| match record.kind {
-                EventKind::Command(index) => {
-                    !trace.story.marks.get(index as usize).is_some_and(|command| command.is_client_request())
-                }
+                EventKind::Command(index) => !trace
+                    .timeline
+                    .marks
+                    .get(index as usize)
+                    .is_some_and(|command| command.is_client_request()),
                 kind => kind == EventKind::FaultEnded,
             });
             if may_change_faults {
                 // The command may release them.
-                let flights = self.replay.simulation.view().flights;
+                let flights = self.replay.simulation.view().in_flight;
                 self.held.extend(flights.iter().filter(|flight| flight.held).map(|flight| flight.id));
             }
 
@@ -164,7 +166,7 @@ impl Observer {
             if may_change_faults {
                 self.observe_faults(Some(event));
                 // A crash ends its node's bars.
-                for lane in &trace.story.lanes {
+                for lane in &trace.timeline.lanes {
                     self.field_bars.observe(self.replay.simulation.as_ref(), lane.actor, Some(event));
                 }
             }
@@ -285,7 +287,7 @@ impl Observer {
 
         for template in &source.spec.labels {
             let is_of_kind = |id: &&MessageId| {
-                let record = source.trace.story.arrow(**id);
+                let record = source.trace.timeline.arrow(**id);
                 record.is_some_and(|record| source.is_among(&record, std::slice::from_ref(&template.kind)))
             };
             let messages: Vec<&MessageId> = self.contents.keys().filter(is_of_kind).collect();

@@ -20,13 +20,13 @@ pub struct ReferenceComparison {
     /// The reference value, if there is one. [`super::provenance`] says whether it was published.
     pub published: Option<f64>,
     /// The simulated value. `None` if it has not been computed or depends on runs that produced no value.
-    pub ours: Option<f64>,
+    pub simulated: Option<f64>,
 }
 
 impl ReferenceComparison {
     /// The relative difference from the reference value: 0.1 means that the simulated value is 10 % larger.
     pub fn relative_difference(&self) -> Option<f64> {
-        let (published, ours) = (self.published?, self.ours?);
+        let (published, ours) = (self.published?, self.simulated?);
         (published != 0.0).then(|| ours / published - 1.0)
     }
 }
@@ -62,9 +62,9 @@ fn pair_curve_with_reference(
         curve: name.to_owned(),
         what,
         published,
-        ours,
+        simulated: ours,
     };
-    if matches!(figure.ours, FigureReproductionMethod::Distribution { .. }) {
+    if matches!(figure.simulated, FigureReproductionMethod::Distribution { .. }) {
         let quantile = |(share, what): &(f64, &str)| {
             let ours = simulated.and_then(|curve| curve.spread.as_ref()?.quantile(*share));
             pair((*what).to_owned(), published.and_then(|curve| quantile_of_cdf(curve, *share)), ours)
@@ -156,14 +156,14 @@ mod tests {
                 name: "a",
                 points: &[(0.0, 1.0), (30.0, 7.0), (60.0, 7.0)],
             }],
-            ours: FigureReproductionMethod::Computed { names: &["a"], parts: 1, part: |_| Vec::new() },
+            simulated: FigureReproductionMethod::Computed { names: &["a"], parts: 1, part: |_| Vec::new() },
             tolerance: "",
         };
         let points = vec![(0.102_000_001, 1.1), (20.0, 5.0), (30.1, 7.1)];
         let ours = SimulatedCurve { name: "a".to_owned(), points, spread: None };
         let told: Vec<_> = pair_with_reference(&figure, &[ours])
             .into_iter()
-            .map(|pair| (pair.what, pair.published, pair.ours))
+            .map(|pair| (pair.what, pair.published, pair.simulated))
             .collect();
         let expected = [
             ("0", Some(1.0), Some(1.1)),
@@ -182,7 +182,7 @@ mod tests {
             curve: String::new(),
             what: String::new(),
             published,
-            ours,
+            simulated: ours,
         };
         assert_eq!(
             pair(Some(100.0), Some(110.0)).relative_difference().map(|by| (by * 100.0).round()),

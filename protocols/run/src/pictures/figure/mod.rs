@@ -21,7 +21,7 @@ use sim::command::TimedCommand;
 use sim::environment::random::{KeyedRng, RandomPurpose};
 use sim::figure::{CurveScenario, Figure, FigureReproductionMethod, Statistic};
 use sim::lab::parameter::ParameterKind;
-use sim::lab::{Lab, Running, StopReason};
+use sim::lab::{Lab, Simulation, StopReason};
 use sim::time::{RunPosition, Span, Time};
 use sim::trace::{Trace, TraceRecorder};
 use std::sync::Arc;
@@ -130,7 +130,7 @@ impl FigurePlan {
     ) -> Result<Self, FigurePlanError> {
         let named =
             |settings: &[CurveScenario]| settings.iter().map(|setting| setting.name.to_owned()).collect();
-        match figure.ours {
+        match figure.simulated {
             FigureReproductionMethod::Distribution { measure, settings, seeds, length } => {
                 let run_templates =
                     settings.iter().map(|setting| build_run_template(lab, setting, length, None));
@@ -448,7 +448,7 @@ pub fn suggested_sweep_values(run: &Run, parameter: &str) -> Vec<String> {
 
 /// A simulation that only measures one metric. It runs no consistency checkers and takes no snapshots.
 struct SingleMetricSimulation {
-    simulation: Box<dyn Running>,
+    simulation: Box<dyn Simulation>,
     trace: Trace,
     run: Run,
     measure_index: usize,

@@ -24,7 +24,7 @@ const MAX_SAMPLED_OPERATIONS: usize = 64;
 pub(crate) fn offered(playback: &Playback) -> &'static [(&'static str, &'static str)] {
     let is_store = matches!(playback.lab().about().model, "kv" | "mv-register");
     // A program's workload may be anything, whatever the model of its lab.
-    let mut operations = playback.trace().story.operations.iter().take(MAX_SAMPLED_OPERATIONS);
+    let mut operations = playback.trace().timeline.operations.iter().take(MAX_SAMPLED_OPERATIONS);
     let has_writes =
         operations.any(|operation| matches!(operation.function, "write" | "put" | "cas" | "append"));
 

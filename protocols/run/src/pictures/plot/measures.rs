@@ -6,7 +6,7 @@
 use super::time_series::TimeSeries;
 use crate::run::{DEFAULT_MAX_EVENTS, Run, enabled_commands};
 use sim::command::TimedCommand;
-use sim::lab::{Running, StopReason};
+use sim::lab::{Simulation, StopReason};
 use sim::time::{RunPosition, Time};
 use sim::trace::{Trace, TraceRecorder};
 
@@ -17,7 +17,7 @@ const METRIC_SAMPLES_PER_RUN: u64 = 150;
 const EVENT_EQUIVALENTS_PER_1000_RECORDS: u64 = 10;
 
 pub(super) struct MeasureSampler {
-    simulation: Box<dyn Running>,
+    simulation: Box<dyn Simulation>,
     trace: Trace,
     commands: Vec<TimedCommand>,
     series: Vec<TimeSeries>,
@@ -80,7 +80,7 @@ impl MeasureSampler {
                         series.push(at.seconds(), if value.is_finite() { value } else { f64::NAN });
                     }
                     self.next_sample_number += 1;
-                    let records = self.trace.facts.len() + self.trace.story.operations.len();
+                    let records = self.trace.facts.len() + self.trace.timeline.operations.len();
                     left = left.saturating_sub(records as u64 * EVENT_EQUIVALENTS_PER_1000_RECORDS / 1_000);
                 }
             }

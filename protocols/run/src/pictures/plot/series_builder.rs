@@ -96,7 +96,7 @@ impl QuantitySeriesBuilder {
                 facts.processed_until_seconds = facts.processed_until_seconds.max(up_to.seconds());
             }
             SeriesAccumulator::TermsByNode(facts, processed_record_count) => {
-                for lane in &trace.story.lanes {
+                for lane in &trace.timeline.lanes {
                     let processed_record_count = processed_record_count.entry(lane.actor).or_default();
                     for band in lane.bands.iter().skip(*processed_record_count) {
                         if let TimelineActorState::Role(role) = band.state {
@@ -128,7 +128,7 @@ impl QuantitySeriesBuilder {
 /// and the completion time for the success or failure rate. Returns `None` if that rate does not count the step.
 fn time_counted_toward_rate(quantity: PlottedQuantity, trace: &Trace, step: HistoryStep) -> Option<Time> {
     let (HistoryStep::Invoked(id) | HistoryStep::Completed(id)) = step;
-    let operation = trace.story.operations.get(usize::try_from(id.0).ok()?)?;
+    let operation = trace.timeline.operations.get(usize::try_from(id.0).ok()?)?;
     match (quantity, step) {
         (PlottedQuantity::RequestRate, HistoryStep::Invoked(_)) => Some(operation.invoked),
         (PlottedQuantity::SuccessRate, HistoryStep::Completed(_))
@@ -149,7 +149,7 @@ fn time_counted_toward_rate(quantity: PlottedQuantity, trace: &Trace, step: Hist
 /// milliseconds.
 fn completion_and_latency_ms(trace: &Trace, step: HistoryStep) -> Option<(Time, f64)> {
     let HistoryStep::Completed(id) = step else { return None };
-    let operation = trace.story.operations.get(usize::try_from(id.0).ok()?)?;
+    let operation = trace.timeline.operations.get(usize::try_from(id.0).ok()?)?;
     let at = operation.completed.filter(|_| operation.outcome == OperationOutcome::Ok)?;
     Some((at, at.since(operation.invoked).0 as f64 / 1e6))
 }

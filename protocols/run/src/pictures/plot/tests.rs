@@ -106,7 +106,7 @@ fn rates_count_what_happened_in_the_window() {
     let lines = plots.lines(plot);
     let asked = lines.iter().find(|line| line.name == "sent").unwrap();
     assert_eq!(asked.series.points().len(), 1 + 123, "one each tenth of a second");
-    let operations = &playback.trace().story.operations;
+    let operations = &playback.trace().timeline.operations;
     for (seconds, rate) in asked.series.points() {
         let until = (seconds * 1e9).round() as u64;
         let within = |at: Time| at.0 <= until && at.0 + 1_000_000_000 > until;
@@ -130,7 +130,7 @@ fn percentiles_cover_the_trailing_window() {
             let until = (seconds * 1e9).round() as u64;
             let mut took: Vec<f64> = playback
                 .trace()
-                .story
+                .timeline
                 .operations
                 .iter()
                 .filter(|operation| operation.outcome == sim::trace::timeline_data::OperationOutcome::Ok)

@@ -52,7 +52,7 @@ pub(super) fn checker(
 /// Adds the invocation or the completion of `operation` to the history.
 fn append(trace: &mut Trace, operation: &OperationRecord) {
     let event = trace.history.last().map_or(EventId(0), |(event, _)| EventId(event.0 + 1));
-    let operations = &mut trace.story.operations;
+    let operations = &mut trace.timeline.operations;
     let previous = operations.iter().rposition(|earlier| earlier.client == operation.client);
 
     if operation.outcome != OperationOutcome::Pending {

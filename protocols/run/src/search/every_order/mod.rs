@@ -325,7 +325,7 @@ fn check_request(start: &Playback, command: &Command) -> Result<(), Refusal> {
         None => Some("it is not a client's request".to_owned()),
         Some(Request { client, verb, words }) => {
             let who = sim::command::ActorSelector::Actor(client);
-            let request = Command::Verb { verb: verb.into(), who, words: words.to_vec() };
+            let request = Command::LabCommand { verb: verb.into(), who, words: words.to_vec() };
             start.validate_command(&request).err().map(|error| error.to_string())
         }
     };
@@ -340,6 +340,6 @@ fn safety_guarantees(lab: &dyn Lab, parameters: &Parameters) -> Vec<&'static str
     let untimed = lab.claims(parameters).into_iter().filter(|claim| claim.within.is_none());
     untimed
         .map(|claim| claim.guarantee)
-        .filter(|id| !timely.contains(id) && !lab.once_mended().contains(id))
+        .filter(|id| !timely.contains(id) && !lab.after_healing().contains(id))
         .collect()
 }

@@ -56,7 +56,7 @@ impl Pass {
             options,
             boot: boot_granularity(&start),
             invariants: checked.collect(),
-            pending: past.story.operations.iter().filter(is_pending).cloned().collect(),
+            pending: past.timeline.operations.iter().filter(is_pending).cloned().collect(),
             history_checker: history::checker(lab, start.parameters().clone(), past, guarantees.to_vec()),
         };
 
@@ -196,7 +196,7 @@ fn boot_granularity(start: &Playback) -> Option<Granularity> {
 /// A trace with only the clients' operations up to the moment shown.
 fn history_so_far(playback: &Playback) -> Trace {
     let mut past = Trace { history: playback.trace().history.clone(), ..Trace::default() };
-    past.story.operations.clone_from(&playback.timeline().operations);
+    past.timeline.operations.clone_from(&playback.timeline().operations);
     past.truncate(playback.shown_event_count(), MessageId(0), playback.shown_moment().at);
     past
 }

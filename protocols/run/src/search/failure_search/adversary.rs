@@ -76,11 +76,11 @@ impl Adversary {
         let can_prompt_clients =
             [GIVE_UP_TIMER, THINK_TIMER].iter().all(|name| run.lab().timers().contains(name));
         let undo = |timed: &TimedCommand| match timed.command {
-            Command::Cut { span: None, .. } | Command::CutOneWay { span: None, .. } => {
-                Some(Some(Command::Mend(None)))
+            Command::Partition { span: None, .. } | Command::PartitionOneWay { span: None, .. } => {
+                Some(Some(Command::Reconnect(None)))
             }
             Command::Hold(_) => Some(Some(Command::Release(LinkSelector::All))),
-            Command::Mend(None) | Command::Release(LinkSelector::All) => Some(None),
+            Command::Reconnect(None) | Command::Release(LinkSelector::All) => Some(None),
             _ => None,
         };
         let reconnect = run.commands.iter().rev().filter(|timed| timed.at.at <= now).find_map(undo).flatten();
@@ -289,7 +289,7 @@ impl Adversary {
         let kind = if self.rng.one_in(4) { self.rng.pick(&self.policy.moves) } else { usual };
         let receiver = trigger
             .sent_message
-            .and_then(|index| execution.trace().story.arrows.get(index))
+            .and_then(|index| execution.trace().timeline.arrows.get(index))
             .map(|arrow| arrow.to);
         let target = match (aim, receiver) {
             (0..5, _) if trigger.actor.is_node() => trigger.actor,
@@ -303,8 +303,13 @@ impl Adversary {
     pub fn prompt_all_clients(&self, execution: &RunExecution, at: Time) -> Vec<TimedCommand> {
         let clients = (1..=self.client_count).filter(|_| self.can_prompt_clients).map(ActorId::client);
         let is_stuck = |client: &ActorId| {
-            let last =
-                execution.trace().story.operations.iter().rev().find(|operation| operation.client == *client);
+            let last = execution
+                .trace()
+                .timeline
+                .operations
+                .iter()
+                .rev()
+                .find(|operation| operation.client == *client);
             last.is_some_and(|operation| {
                 operation.completed.is_none() && operation.invoked + Span::millis(300) < at
             })
@@ -328,7 +333,7 @@ impl Adversary {
         if count == 0 || !self.can_prompt_clients {
             return Vec::new();
         }
-        let story = &execution.trace().story;
+        let story = &execution.trace().timeline;
         let recent = story.arrows.iter().rev().take(1_000);
         let mut clients =
             recent.filter(|arrow| arrow.to == node && arrow.from.is_client()).map(|arrow| arrow.from);

@@ -25,8 +25,8 @@ pub(super) struct ClockFaults {
 impl ClockFaults {
     pub fn of(run: &Run) -> Self {
         let claims = run.lab().claims(&run.parameters);
-        let mut tolerated = claims.first().map_or_else(Vec::new, |claim| claim.stands.clone());
-        tolerated.retain(|class| claims.iter().all(|claim| claim.stands.contains(class)));
+        let mut tolerated = claims.first().map_or_else(Vec::new, |claim| claim.tolerates.clone());
+        tolerated.retain(|class| claims.iter().all(|claim| claim.tolerates.contains(class)));
         let max_drift_ppb = tolerated.iter().find_map(|class| match class {
             FaultClass::ClockDrift { limit_ppb } => Some(*limit_ppb),
             _ => None,

@@ -81,13 +81,13 @@ pub(super) fn keep_last_commands(run: &Run, attempt: u64) -> Option<Run> {
 /// How long a fault lasts, if it ends by itself.
 fn duration_mut(command: &mut Command) -> Option<&mut Span> {
     match command {
-        Command::Cut { span, .. }
-        | Command::CutOneWay { span, .. }
+        Command::Partition { span, .. }
+        | Command::PartitionOneWay { span, .. }
         | Command::Pause { span, .. }
         | Command::Slow { span, .. }
         | Command::Clock { span, .. }
         | Command::Disk { span, .. }
-        | Command::Lie { span, .. }
+        | Command::Byzantine { span, .. }
         | Command::Link { span, .. } => span.as_mut(),
         Command::Delay { by, .. } => Some(by),
         _ => None,
@@ -129,7 +129,10 @@ pub(super) fn repair_of(run: &Run, index: usize) -> Option<usize> {
     (index + 1..run.commands.len()).find(|later| match (fault, &run.commands[*later].command) {
         (Command::Crash { who, .. }, Command::Restart(repaired))
         | (Command::Pause { who, span: None }, Command::Resume(repaired)) => who == repaired,
-        (Command::Cut { span: None, .. } | Command::CutOneWay { span: None, .. }, Command::Mend(_))
+        (
+            Command::Partition { span: None, .. } | Command::PartitionOneWay { span: None, .. },
+            Command::Reconnect(_),
+        )
         | (Command::Hold(_), Command::Release(_)) => true,
         _ => false,
     })
@@ -168,14 +171,14 @@ impl CommandGroup {
 
     fn of(command: &Command) -> Vec<Self> {
         let keyword = match command {
-            Command::Verb { verb, who, words } => {
+            Command::LabCommand { verb, who, words } => {
                 let mut groups = vec![Self::Keyword(verb.to_string()), Self::Client(who.clone())];
                 groups.extend(words.first().map(|key| Self::Key(key.to_string())));
                 return groups;
             }
             Command::Restart(_) => "crash",
             Command::Resume(_) => "pause",
-            Command::Mend(_) => "cut",
+            Command::Reconnect(_) => "cut",
             Command::Release(_) => "hold",
             other => other.keyword(),
         };
@@ -218,7 +221,7 @@ pub(super) fn with_explicit_drops(run: &Run, trace: &Trace, command_index: usize
             Command::Link { links: links.clone(), quality: Some(rest), span: *span };
     }
     let until = span.map_or(Time::MAX, |span| timed.at.at + span);
-    for arrow in trace.story.arrows.iter().filter(|arrow| arrow.end == MessageOutcome::LostOnLink) {
+    for arrow in trace.timeline.arrows.iter().filter(|arrow| arrow.end == MessageOutcome::LostOnLink) {
         let (from, to) = (ActorSelector::Actor(arrow.from), ActorSelector::Actor(arrow.to));
         if arrow.sent < timed.at.at
             || arrow.sent > until
@@ -226,7 +229,7 @@ pub(super) fn with_explicit_drops(run: &Run, trace: &Trace, command_index: usize
         {
             continue;
         }
-        let kind = trace.story.kinds.get(usize::from(arrow.kind))?;
+        let kind = trace.timeline.kinds.get(usize::from(arrow.kind))?;
         let which = MessageSelector { from: Some(from), to: Some(to), kind: Some((*kind).into()), number: 1 };
         let command_index = moment_before_event(trace, arrow.sent_by)?;
         explicit.commands.push(TimedCommand::new(command_index, Command::DropNext { count: 1, which }));
@@ -257,13 +260,13 @@ pub(super) fn with_explicit_requests(run: &Run, trace: &Trace, delay: Span) -> O
     }
     // Manual requests are already commands.
     let by_hand: Vec<EventId> =
-        trace.story.marks.iter().filter(|mark| mark.is_client_request()).map(|mark| mark.event).collect();
+        trace.timeline.marks.iter().filter(|mark| mark.is_client_request()).map(|mark| mark.event).collect();
     let asked_by_hand = |operation: &OperationRecord| {
         let record = trace.event(operation.invoked_by);
         record.is_some_and(|record| by_hand.contains(&record.trigger))
             || by_hand.contains(&operation.invoked_by)
     };
-    for operation in trace.story.operations.iter().filter(|operation| !asked_by_hand(operation)) {
+    for operation in trace.timeline.operations.iter().filter(|operation| !asked_by_hand(operation)) {
         let command = command::parse_command(&lab.by_hand(operation)?).ok()?;
         let at = moment_before_event(trace, operation.invoked_by)?;
         let at = if delay == Span::ZERO { at } else { RunPosition::at(at.at + delay) };
@@ -329,7 +332,7 @@ pub(super) fn simplify_command(run: &Run, command_index: usize, simplification: 
             slot.command =
                 Command::Crash { who: who.clone(), keep: Some(u32::from(simplification - 7)), torn: true };
         }
-        (4, Command::Cut { groups, span }) => {
+        (4, Command::Partition { groups, span }) => {
             let mut once = groups.clone();
             for group in &mut once {
                 let named = std::mem::take(group);
@@ -342,15 +345,15 @@ pub(super) fn simplify_command(run: &Run, command_index: usize, simplification: 
             if once == *groups {
                 return None;
             }
-            slot.command = Command::Cut { groups: once, span: *span };
+            slot.command = Command::Partition { groups: once, span: *span };
         }
-        (0, Command::Cut { groups, span }) if groups.len() == 2 => {
+        (0, Command::Partition { groups, span }) if groups.len() == 2 => {
             // One side is enough if the other side is all remaining nodes.
             let smaller = groups.iter().min_by_key(|group| group.len())?;
-            slot.command = Command::Cut { groups: vec![smaller.clone()], span: *span };
+            slot.command = Command::Partition { groups: vec![smaller.clone()], span: *span };
         }
-        (1, Command::Cut { groups, span: Some(_) }) => {
-            slot.command = Command::Cut { groups: groups.clone(), span: None };
+        (1, Command::Partition { groups, span: Some(_) }) => {
+            slot.command = Command::Partition { groups: groups.clone(), span: None };
         }
         (1, Command::Pause { who, span: Some(_) }) => {
             slot.command = Command::Pause { who: who.clone(), span: None };

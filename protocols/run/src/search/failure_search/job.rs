@@ -233,7 +233,7 @@ impl SearchJob {
             self.result.doubt = check.doubt();
         }
 
-        self.result.is_idle = check.execution.trace().story.operations.is_empty()
+        self.result.is_idle = check.execution.trace().timeline.operations.is_empty()
             && check.lab_error().is_none()
             && check.run.lab().verbs().iter().any(|verb| verb.client);
         self.result.coverage = check.execution.coverage().clone();

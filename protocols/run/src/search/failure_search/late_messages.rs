@@ -25,7 +25,7 @@ pub(super) fn revive(
     rng: &mut KeyedRng,
 ) -> Vec<TimedCommand> {
     let (trace, now) = (execution.trace(), execution.now());
-    let arrows = &trace.story.arrows;
+    let arrows = &trace.timeline.arrows;
     let (from, until) = choose_period(execution, node, rng);
     let is_candidate = |(_, arrow): &(usize, MessageArrow)| {
         let was_lost = matches!(arrow.end, MessageOutcome::LostToPartition | MessageOutcome::ReceiverDown);

@@ -12,8 +12,8 @@ const MAX_EARLIER_MESSAGES: usize = 2_000;
 
 /// Builds a selector for the trace's message `index`, to be used by a command at time `at` while the message is in flight.
 pub(super) fn selector(trace: &Trace, index: usize, at: Time) -> Option<MessageSelector> {
-    let arrow = trace.story.arrows.get(index)?;
-    let earlier = trace.story.arrows.range(index.saturating_sub(MAX_EARLIER_MESSAGES)..index);
+    let arrow = trace.timeline.arrows.get(index)?;
+    let earlier = trace.timeline.arrows.range(index.saturating_sub(MAX_EARLIER_MESSAGES)..index);
     let is_ahead = |other: &MessageArrow| {
         is_alike(other, &arrow)
             && if at == arrow.sent { other.end_event > arrow.sent_by } else { other.ended >= at }
@@ -21,7 +21,7 @@ pub(super) fn selector(trace: &Trace, index: usize, at: Time) -> Option<MessageS
     Some(MessageSelector {
         from: Some(ActorSelector::Actor(arrow.from)),
         to: Some(ActorSelector::Actor(arrow.to)),
-        kind: Some((*trace.story.kinds.get(usize::from(arrow.kind))?).into()),
+        kind: Some((*trace.timeline.kinds.get(usize::from(arrow.kind))?).into()),
         number: 1 + earlier.filter(is_ahead).count() as u32,
     })
 }
@@ -32,7 +32,7 @@ pub(super) fn is_alike(first: &MessageArrow, second: &MessageArrow) -> bool {
 
 /// The indices in the trace of the messages that the latest event sent.
 pub(super) fn just_sent(execution: &RunExecution) -> std::ops::Range<usize> {
-    let (arrows, events) = (&execution.trace().story.arrows, execution.event_count().0);
+    let (arrows, events) = (&execution.trace().timeline.arrows, execution.event_count().0);
     arrows.len() - arrows.iter().rev().take_while(|arrow| arrow.sent_by.0 + 1 == events).count()..arrows.len()
 }
 

@@ -216,7 +216,7 @@ impl Aim<'_> {
         };
         let companions = self.rng.random_below(room).max(self.rng.random_below(room)) as usize;
         let minority: Vec<ActorSelector> = std::iter::once(target).chain(peers.drain(..companions)).collect();
-        *self.reconnect = Some(Command::Mend(None));
+        *self.reconnect = Some(Command::Reconnect(None));
         match kind {
             Move::IsolateHoldingMessages => {
                 *self.reconnect = Some(Command::Release(LinkSelector::All));
@@ -226,12 +226,12 @@ impl Aim<'_> {
                 commands.extend(links.map(Command::Hold));
             }
             Move::BlockOutgoing => {
-                commands.push(Command::CutOneWay { from: minority, to: peers, span: None })
+                commands.push(Command::PartitionOneWay { from: minority, to: peers, span: None })
             }
             Move::PartitionFromOnePeer => {
-                commands.push(Command::Cut { groups: vec![minority, peers[..1].to_vec()], span: None })
+                commands.push(Command::Partition { groups: vec![minority, peers[..1].to_vec()], span: None })
             }
-            _ => commands.push(Command::Cut { groups: vec![minority], span: None }),
+            _ => commands.push(Command::Partition { groups: vec![minority], span: None }),
         }
         commands
     }
@@ -249,8 +249,13 @@ impl Aim<'_> {
 
     fn crash_between_sends(&mut self) -> Vec<TimedCommand> {
         let (execution, sent) = (self.execution, messages::just_sent(self.execution));
-        let Some(node) =
-            execution.trace().story.arrows.get(sent.start).map(|arrow| arrow.from).filter(|it| it.is_node())
+        let Some(node) = execution
+            .trace()
+            .timeline
+            .arrows
+            .get(sent.start)
+            .map(|arrow| arrow.from)
+            .filter(|it| it.is_node())
         else {
             return Vec::new();
         };

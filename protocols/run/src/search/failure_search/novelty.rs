@@ -140,7 +140,7 @@ impl StateSampler {
     pub fn sample(&mut self, execution: &RunExecution) -> Vec<Comparison> {
         let world = execution.simulation();
         let lanes = Vec::from_iter(
-            execution.trace().story.lanes.iter().filter(|lane| self.nodes.contains(&lane.actor)),
+            execution.trace().timeline.lanes.iter().filter(|lane| self.nodes.contains(&lane.actor)),
         );
         let changed = self.samples.each_ref().map(|it| !it.is_current);
         let mut comparisons = Vec::new();

@@ -133,7 +133,7 @@ impl SearchJobPlanner {
             (Some(PendingJob::Candidate), Findings::Requests(requests)) => {
                 self.has_reads = requests
                     .iter()
-                    .any(|it| matches!(&it.command, Command::Verb { verb, .. } if &**verb == "read"));
+                    .any(|it| matches!(&it.command, Command::LabCommand { verb, .. } if &**verb == "read"));
                 self.small_cases =
                     SmallCases::new(base, &self.candidates.variation, attempt_result.events, &requests);
             }

@@ -138,7 +138,7 @@ async fn shrink(failures: Vec<(Run, FoundViolation)>, meter: Arc<Meter>, smalles
 /// How much a reader has to follow, in commands.
 fn size(failure: &Attempts) -> usize {
     let requests =
-        if has_automatic_load(&failure.run) { 1 + failure.trace.story.operations.len() } else { 0 };
+        if has_automatic_load(&failure.run) { 1 + failure.trace.timeline.operations.len() } else { 0 };
     failure.run.commands.len() + requests.min(MAX_SIZE_OF_LOAD)
 }
 

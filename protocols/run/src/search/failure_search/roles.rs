@@ -10,7 +10,7 @@ use sim::trace::timeline_data::{ActorStatePeriod, RoleCategory, TimelineActorSta
 
 /// The states of `node`, latest first. A pause does not interrupt a state.
 fn periods_in_reverse(execution: &RunExecution, node: ActorId) -> impl Iterator<Item = ActorStatePeriod> {
-    let bands = execution.trace().story.lane(node).map_or(&[][..], |lane| &lane.bands);
+    let bands = execution.trace().timeline.lane(node).map_or(&[][..], |lane| &lane.bands);
     let mut bands = bands.iter().rev().filter(|band| band.state != TimelineActorState::Paused).peekable();
     std::iter::from_fn(move || {
         let mut first = bands.next()?;
@@ -47,7 +47,8 @@ pub(super) fn leaders(
     group: Option<&[ActorId]>,
 ) -> Vec<(ActorId, ActorStatePeriod)> {
     let is_leading = |band: &ActorStatePeriod| matches!(band.state, TimelineActorState::Role(role) if role.rank == RoleCategory::Leader);
-    let nodes = execution.trace().story.lanes.iter().map(|lane| lane.actor).filter(|actor| actor.is_node());
+    let nodes =
+        execution.trace().timeline.lanes.iter().map(|lane| lane.actor).filter(|actor| actor.is_node());
     let nodes = nodes.filter(|node| group.is_none_or(|group| group.contains(node)));
     let mut leaders = Vec::from_iter(
         nodes.filter_map(|node| Some((node, periods_in_reverse(execution, node).find(is_leading)?))),
@@ -59,7 +60,7 @@ pub(super) fn leaders(
 /// If `node` has returned to an earlier role, returns that role's frequency rank in the run (1 is the rarest) and the event in
 /// which it returned.
 pub(super) fn has_returned_to_role(execution: &RunExecution, node: ActorId) -> Option<(u32, sim::EventId)> {
-    let lanes = &execution.trace().story.lanes;
+    let lanes = &execution.trace().timeline.lanes;
     let label = |state: TimelineActorState| {
         if let TimelineActorState::Role(role) = state { Some(role.label) } else { None }
     };

@@ -173,7 +173,7 @@ impl Listing {
 }
 
 fn isolate(node: ActorId) -> Command {
-    Command::Cut { groups: vec![vec![ActorSelector::Actor(node)]], span: Some(FAULT_DURATION) }
+    Command::Partition { groups: vec![vec![ActorSelector::Actor(node)]], span: Some(FAULT_DURATION) }
 }
 
 fn add_with_and_without_restart(execution: &RunExecution, fault: Fault, faults: &mut Vec<Fault>) {
@@ -196,7 +196,7 @@ pub(super) fn sample_requests(execution: &RunExecution) -> Vec<TimedCommand> {
             command,
         ))
     };
-    execution.trace().story.operations.iter().take(SAMPLED_REQUESTS).filter_map(repeat).collect()
+    execution.trace().timeline.operations.iter().take(SAMPLED_REQUESTS).filter_map(repeat).collect()
 }
 
 #[derive(Default)]
@@ -249,7 +249,7 @@ impl SmallCases {
             return cases;
         };
         let parts = |timed: &TimedCommand| match &timed.command {
-            Command::Verb { verb, who, .. } => Some((verb.clone(), who.clone())),
+            Command::LabCommand { verb, who, .. } => Some((verb.clone(), who.clone())),
             _ => None,
         };
         let differs_in = |part: &dyn Fn(&TimedCommand) -> Option<String>| {

@@ -58,7 +58,7 @@ impl TriggerWatcher {
         let trace = execution.trace();
         let recent = |at: Time| at + RECENT_REPEAT_WINDOW < execution.now();
         let mut watcher = Self {
-            processed_message_count: trace.story.arrows.partition_point(|arrow| recent(arrow.sent)),
+            processed_message_count: trace.timeline.arrows.partition_point(|arrow| recent(arrow.sent)),
             processed_trace_fact_count: trace.facts.partition_point(|fact| recent(fact.at)),
             last_trigger_times: SortedMap::new(),
             unsynced_write_counts: SortedMap::new(),
@@ -91,8 +91,12 @@ impl TriggerWatcher {
             });
         };
         if let Some(node) = node {
-            let band =
-                trace.story.lanes.iter().find(|lane| lane.actor == node).and_then(|lane| lane.bands.last());
+            let band = trace
+                .timeline
+                .lanes
+                .iter()
+                .find(|lane| lane.actor == node)
+                .and_then(|lane| lane.bands.last());
             if let Some(TimelineActorState::Role(role)) =
                 band.filter(|band| Some(band.event) == event).map(|band| band.state)
             {
@@ -106,9 +110,9 @@ impl TriggerWatcher {
             add(TriggeringActivityKind::RecordsTraceFact, fact.name, fact.actor, None);
         }
         for (index, arrow) in
-            (self.processed_message_count..).zip(trace.story.arrows.range(self.processed_message_count..))
+            (self.processed_message_count..).zip(trace.timeline.arrows.range(self.processed_message_count..))
         {
-            let kind = trace.story.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
+            let kind = trace.timeline.kinds.get(usize::from(arrow.kind)).copied().unwrap_or_default();
             let activity = match (arrow.from.is_node(), arrow.to.is_node()) {
                 (true, true) => TriggeringActivityKind::SendsToNode,
                 (true, false) => TriggeringActivityKind::RepliesToClient,
@@ -117,7 +121,7 @@ impl TriggerWatcher {
             add(activity, kind, arrow.from, Some(index));
         }
         (self.processed_message_count, self.processed_trace_fact_count) =
-            (trace.story.arrows.len(), trace.facts.len());
+            (trace.timeline.arrows.len(), trace.facts.len());
         triggers
     }
 }

@@ -80,7 +80,7 @@ async fn execute(meter: &Meter, run: &Run, max_events: u64) -> Outcome {
         }
     }
     execution.poll_verdicts_done(DEFAULT_CHECKER_STEP_BUDGET / 100);
-    let operations = execution.trace().story.operations.iter();
+    let operations = execution.trace().timeline.operations.iter();
     Outcome {
         fails: meter.used() >= meter.budget()
             || execution.stop_reason().is_some()

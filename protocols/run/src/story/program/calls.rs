@@ -9,7 +9,7 @@ use crate::debug::{Recording, Root, Tree, read};
 use crate::run::Run;
 use sim::collections::ordered::{SortedMap, SortedSet};
 use sim::ids::{ActorId, EventId, MessageId};
-use sim::lab::Running;
+use sim::lab::Simulation;
 use sim::trace::timeline_data::MessageArrow;
 use sim::trace::{EventKind, EventRecord, Trace};
 use std::collections::VecDeque;
@@ -43,7 +43,7 @@ impl Message {
     }
 
     pub fn expects_response(&self) -> bool {
-        self.arrow.asks && field(&self.body, "msg_id").is_some()
+        self.arrow.is_request && field(&self.body, "msg_id").is_some()
     }
 
     pub fn answers(&self, request: &Self) -> bool {
@@ -98,7 +98,7 @@ impl Call {
 pub(super) struct Checkpoints<'a> {
     failure: &'a Failure,
     /// In order. The first is the start of the run.
-    simulations: Vec<Box<dyn Running>>,
+    simulations: Vec<Box<dyn Simulation>>,
 }
 
 impl Recording for Checkpoints<'_> {
@@ -110,7 +110,7 @@ impl Recording for Checkpoints<'_> {
         &self.failure.trace
     }
 
-    fn checkpoint_before(&self, event: EventId) -> &dyn Running {
+    fn checkpoint_before(&self, event: EventId) -> &dyn Simulation {
         &*self.simulations[self.simulations.partition_point(|it| it.events() <= event).saturating_sub(1)]
     }
 }
@@ -214,7 +214,7 @@ impl Calls {
     fn begin(&self, narrator: &Narrator<'_>, event: EventId, record: EventRecord) -> Option<Call> {
         let (node, failure) = (record.actor?, narrator.failure);
         let (input, cause) = match (record.kind, failure.delivered(event)) {
-            (_, Some((id, arrow))) if node.is_node() || arrow.asks => {
+            (_, Some((id, arrow))) if node.is_node() || arrow.is_request => {
                 (Input::Message(Message::new(narrator, (id, arrow))), self.senders.get(&id).copied())
             }
             _ if !node.is_node() => return None,

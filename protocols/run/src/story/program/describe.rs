@@ -120,7 +120,7 @@ impl<'a> Inquiry<'a> {
             Input::Restart => format!("{node} restarts"),
             Input::Message(message @ Message { arrow, .. }) => {
                 let from = if arrow.from == node { "itself".to_owned() } else { arrow.from.to_string() };
-                let verb = match (arrow.asks && !call.lines.is_empty(), arrow.from.is_client()) {
+                let verb = match (arrow.is_request && !call.lines.is_empty(), arrow.from.is_client()) {
                     (true, true) => "'s request() handles",
                     (true, false) => "'s message() handles",
                     (false, _) => " receives",
@@ -176,14 +176,15 @@ impl<'a> Inquiry<'a> {
     /// Says what the call at `index` sends. Anything but a response to a client is mentioned only if `with_peers` is set.
     fn describe_sends(&self, index: usize, with_peers: bool) -> Vec<String> {
         let call = self.call(index);
-        let mut requests = self.requests.iter().copied().chain(&self.narrator.failure.trace.story.operations);
+        let mut requests =
+            self.requests.iter().copied().chain(&self.narrator.failure.trace.timeline.operations);
         let answered = requests.find(|it| self.responder(it) == Some(index));
         let response =
             answered.and_then(|it| self.describe_response(index, it, call.sender() == Some(it.client)));
         let has_value = |message: &Message| self.values.iter().any(|it| contains(&message.body, it, false));
         let others =
             call.sends.iter().filter(|it| with_peers && answered.is_none_or(|own| own.client != it.arrow.to));
-        let best = others.clone().rev().max_by_key(|it| (has_value(it), it.arrow.asks));
+        let best = others.clone().rev().max_by_key(|it| (has_value(it), it.arrow.is_request));
         let other = best.filter(|it| response.is_none() || has_value(it)).map(|best| {
             let receivers = others.filter(|it| self.show(it) == self.show(best)).map(|it| it.arrow.to);
             format!("sends {} to {}", self.show(best), join_as_prose_list(SortedSet::from_iter(receivers)))
@@ -211,13 +212,13 @@ impl<'a> Inquiry<'a> {
         results
             .extend(call.log.iter().map(|line| format!("it logs “{}”", shorten::after(line, MAX_LOG_CHARS))));
         if self.fails(call) {
-            let error = failure.trace.facts.iter_for_event(call.event).rfind(|it| it.matters);
+            let error = failure.trace.facts.iter_for_event(call.event).rfind(|it| it.is_key_event);
             results.extend(error.map(|fact| fact.sentence.to_string()));
         }
         let is_lead =
             |it: &Message| it.arrow.to.is_node() && note.leads.contains(&(Lead::Response(it.id), true));
         results.extend(self.describe_sends(note.call, results.is_empty() || call.sends.iter().any(is_lead)));
-        let timeout = note.timeout.and_then(|id| Some((id, failure.trace.story.arrow(id)?)));
+        let timeout = note.timeout.and_then(|id| Some((id, failure.trace.timeline.arrow(id)?)));
         let mut clause = match timeout.map(|it| (it.1.to, self.show(&Message::new(self.narrator, it)))) {
             Some((peer, request)) => {
                 format!("{} times out waiting for {peer} to answer {request}", call.node)

@@ -97,7 +97,7 @@ impl<'a> Inquiry<'a> {
             match subject {
                 Subject::Text(text) => values.push(Tree::Text(text.clone())),
                 Subject::Actor(client) if requests.iter().all(|it| it.client != *client) => {
-                    let mut all = failure.trace.story.operations.iter();
+                    let mut all = failure.trace.timeline.operations.iter();
                     let last = all.rfind(|it| it.client == *client && it.invoked_by < failure.harm.event);
                     requests.splice(..0, last);
                 }

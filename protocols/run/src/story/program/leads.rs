@@ -150,7 +150,7 @@ impl Trail<'_, '_> {
                     .await;
             }
             if let [Quote { step, .. }] = self.inquiry.notes[position].quotes[..]
-                && call.message().is_some_and(|it| !it.arrow.asks)
+                && call.message().is_some_and(|it| !it.arrow.is_request)
                 && let Some(stepper) = self.stepper(index).await
                 && let Some(own) = stepper.execution().steps.get(step as usize)
                 && let Some((at, first)) =

@@ -43,7 +43,7 @@ const MAX_EARLIER_MESSAGES: usize = 400;
 impl Narrator<'_> {
     /// The value of a witness that a program's message contains, unless its receiver has already received that value.
     pub fn news_in(&self, id: MessageId) -> Option<String> {
-        let arrow = self.failure.trace.story.arrow(id)?;
+        let arrow = self.failure.trace.timeline.arrow(id)?;
         let has = |message, value: &Tree| contains(&Message::new(self, message).body, value, false);
         self.witnesses.iter().filter(|it| it.invoked_by <= arrow.sent_by).find_map(|witness| {
             let earlier = self.failure.sent_between(witness.invoked, arrow.ended).take(MAX_EARLIER_MESSAGES);
@@ -106,8 +106,13 @@ fn add_requests(inquiry: &Inquiry<'_>, beats: &mut Vec<Beat>) {
     beats.retain_mut(|beat| {
         let is_its =
             |it: &&OperationRecord| Some(beat.event) == it.completed_by || beat.event == it.invoked_by;
-        let Some(request) =
-            failure.trace.story.operations.iter().find(is_its).filter(|_| beat.purpose == Purpose::Request)
+        let Some(request) = failure
+            .trace
+            .timeline
+            .operations
+            .iter()
+            .find(is_its)
+            .filter(|_| beat.purpose == Purpose::Request)
         else {
             return true;
         };

@@ -160,7 +160,7 @@ impl<'a> Inquiry<'a> {
         read: &OperationRecord,
         answer: usize,
     ) -> Option<(&'a OperationRecord, Write, Fate<'a>)> {
-        let operations = self.narrator.failure.trace.story.operations.iter().rev();
+        let operations = self.narrator.failure.trace.timeline.operations.iter().rev();
         let is_earlier = |it: &&OperationRecord| it.is_ok() && it.completed_by < Some(read.invoked_by);
         let additions = operations.filter(|it| it.function == "add").filter(is_earlier);
         let delta_of =
@@ -295,8 +295,9 @@ impl<'a> Inquiry<'a> {
             |from, to| last(&|it| it.node == to && it.sender() == Some(from)).filter(|it| *it > write.origin);
         let (asked, heard) = (contact(reader, holder), contact(holder, reader));
         let timer = last(&|it| it.node == holder && matches!(it.input, Input::Timer));
-        let request =
-            last(&|it| it.node == reader && it.sends.iter().any(|it| it.arrow.to == holder && it.arrow.asks));
+        let request = last(&|it| {
+            it.node == reader && it.sends.iter().any(|it| it.arrow.to == holder && it.arrow.is_request)
+        });
         let is_silent = timer.is_none_or(|it| it < write.origin);
         if !self.source.has_dataflow() {
             [asked, heard].into_iter().flatten().for_each(|index| _ = self.note(index));

@@ -197,7 +197,7 @@ fn a_history_continues_as_the_run_grows() {
 fn a_message_changes_only_when_it_is_sent() {
     let playback = play(run_of_program(ALIASES, 50, &[]));
     let changes = history_of(&playback, Root::Message(MessageId(0)), r#"["type"]"#).changes;
-    let sent_by = playback.trace().story.arrow(MessageId(0)).unwrap().sent_by;
+    let sent_by = playback.trace().timeline.arrow(MessageId(0)).unwrap().sent_by;
     assert_eq!(Vec::from_iter(changes.iter().map(|it| it.position.event)), [sent_by]);
 }
 

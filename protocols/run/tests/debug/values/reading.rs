@@ -31,8 +31,8 @@ fn every_lab_shows_its_states_disks_and_messages() {
                 "{id}"
             );
         }
-        for index in (0..trace.story.arrows.len() as u64).step_by(17) {
-            let arrow = trace.story.arrow(MessageId(index)).unwrap();
+        for index in (0..trace.timeline.arrows.len() as u64).step_by(17) {
+            let arrow = trace.timeline.arrow(MessageId(index)).unwrap();
             let sent = message(&playback, MessageId(index)).unwrap_or_else(|| panic!("{id}: {arrow:?}"));
             assert!(messages_of(&playback, arrow.sent_by).1.contains(&sent), "{id}: {sent:?}");
             if arrow.end != MessageOutcome::InFlight {
@@ -118,11 +118,11 @@ fn long_output_and_lost_messages_are_whole() {
 #[test]
 fn an_event_that_a_command_triggers_has_its_own_messages() {
     let playback = play(run_of("raft", 60, &["load=off"], &["50ms fire n1 election"]));
-    let fired = EventId(playback.trace().story.marks[0].event.0 + 1);
+    let fired = EventId(playback.trace().timeline.marks[0].event.0 + 1);
     let (received, sent) = messages_of(&playback, fired);
     assert_eq!(received, None);
     assert_eq!(messages_of(&playback, EventId(fired.0 - 1)), (None, Vec::new()));
-    let expected = playback.trace().story.arrows.iter().filter(|arrow| arrow.sent_by == fired).count();
+    let expected = playback.trace().timeline.arrows.iter().filter(|arrow| arrow.sent_by == fired).count();
     assert_eq!(sent.len(), expected);
     assert!(state_text(&playback, "role", fired.0 + 1) != state_text(&playback, "role", fired.0 - 1));
 }
@@ -133,7 +133,7 @@ fn a_replay_from_an_older_checkpoint_includes_a_new_command() {
     playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(500)));
     playback.issue_command(sim::command::parse_timed_command("0s crash n1").unwrap().command).unwrap();
     playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(900)));
-    let crash = playback.trace().story.marks[0].event;
+    let crash = playback.trace().timeline.marks[0].event;
     assert!(values_after(&playback, crash)[0].state.is_some());
     assert!(values_after(&playback, EventId(crash.0 + 1))[0].state.is_none());
 }

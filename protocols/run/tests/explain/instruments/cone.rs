@@ -61,8 +61,8 @@ fn a_grown_cone_equals_one_from_the_whole_trace() {
     let whole = playback.trace();
     let event = EventId(whole.events.len() as u64 / 3);
     let mut short = whole.clone();
-    let messages = sim::MessageId(whole.story.arrows.len() as u64);
-    short.truncate(EventId(whole.events.len() as u64 / 2), messages, whole.story.end);
+    let messages = sim::MessageId(whole.timeline.arrows.len() as u64);
+    short.truncate(EventId(whole.events.len() as u64 / 2), messages, whole.timeline.end);
     let mut cone = CausalCone::of_event(&short, event);
     cone.extend_causal_future(whole);
     assert_eq!(cone, CausalCone::of_event(whole, event));
@@ -72,7 +72,7 @@ fn a_grown_cone_equals_one_from_the_whole_trace() {
 fn a_restart_comes_from_its_command() {
     let playback = troubled();
     let trace = playback.trace();
-    let restart = trace.story.marks.iter().find(|mark| &*mark.word == "restart").unwrap();
+    let restart = trace.timeline.marks.iter().find(|mark| &*mark.word == "restart").unwrap();
     let mut events = trace.events.iter().zip(0..).skip(restart.event.0 as usize);
     let (record, start) = events.find(|(record, _)| record.kind == EventKind::ActorStarted).unwrap();
     let causes = causal_cone::direct_causes(trace, EventId(start), record);
@@ -86,7 +86,7 @@ fn messages_are_classified_by_their_send_and_delivery() {
     let middle = EventId(trace.events.len() as u64 / 2);
     let cone = CausalCone::of_event(trace, middle);
     let mut seen = [0; 3];
-    for arrow in &trace.story.arrows {
+    for arrow in &trace.timeline.arrows {
         let side = cone.classify_arrow(&arrow);
         match side {
             CausalRelation::Past => {

@@ -267,12 +267,12 @@ fn a_drawing_holds_every_message_lane_and_flag() {
     let trace = playback.trace();
     let file = svg::export_svg(&source(&playback), &ExportSelection::whole_trace(trace), &LOOK).unwrap();
     let drawn = trace
-        .story
+        .timeline
         .arrows
         .iter()
         .filter(|arrow| arrow.end != sim::trace::timeline_data::MessageOutcome::NeverSent);
     assert_eq!(file.matches(": sent ").count(), drawn.count());
-    for lane in &trace.story.lanes {
+    for lane in &trace.timeline.lanes {
         assert!(file.contains(&format!(">{}</text>", lane.name)), "{}", lane.name);
     }
     for word in ["crash", "partition", "heal", "pause", "restart"] {

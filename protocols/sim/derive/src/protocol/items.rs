@@ -143,13 +143,13 @@ impl<'a> ProtocolItemGenerator<'a> {
             quote! {
                 info.parameters = <#settings>::PARAMETERS;
                 info.potholes = <#settings as ::sim::kit::LabSettings>::POTHOLES;
-                info.quiet = <#settings as ::sim::kit::LabSettings>::QUIET;
+                info.no_load_settings = <#settings as ::sim::kit::LabSettings>::NO_LOAD_SETTINGS;
             }
         }));
         fields.extend(options.get("invariants").map(|invariants| {
             quote! {
                 info.invariants = <#invariants>::ALL;
-                info.once_mended = <#invariants>::ONCE_MENDED;
+                info.after_healing = <#invariants>::AFTER_HEALING;
                 info.only_claimed = <#invariants>::ONLY_CLAIMED;
             }
         }));

@@ -48,7 +48,7 @@ pub fn expand_protocol(options: TokenStream, block: TokenStream) -> syn::Result<
     // If this were inlined, each calling crate would compile the kernel for the lab again.
     block.items.push(ImplItem::Verbatim(quote! {
         #[inline(never)]
-        fn new_world(setup: ::sim::lab::RunSetup) -> ::std::boxed::Box<dyn ::sim::Running> {
+        fn new_world(setup: ::sim::lab::RunSetup) -> ::std::boxed::Box<dyn ::sim::Simulation> {
             ::std::boxed::Box::new(::sim::World::<Self>::new(setup))
         }
     }));

@@ -41,7 +41,7 @@ pub const LAB_METADATA_OPTIONS: &[&str] =
     &["id", "title", "subtitle", "family", "source", "summary", "revision", "lesson", "model", "version"];
 
 /// The options that set a field of `LabInfo` to a list of strings.
-pub const LIST_VALUED_OPTIONS: &[&str] = &["lies", "quick", "quiet", "roles"];
+pub const LIST_VALUED_OPTIONS: &[&str] = &["lies", "quick", "no_load_settings", "roles"];
 
 /// The `#[sim::protocol(..)]` options that have no default value, other than those in [`LAB_METADATA_OPTIONS`] and
 /// [`LIST_VALUED_OPTIONS`].

@@ -81,7 +81,7 @@ impl<'a> Request<'a> {
     /// Returns `None` unless `command` is a client's request.
     pub fn of(command: &'a Command) -> Option<Self> {
         let request = match command {
-            Command::Verb { verb, who: ActorSelector::Actor(client), words } => {
+            Command::LabCommand { verb, who: ActorSelector::Actor(client), words } => {
                 Self { client: *client, verb, words }
             }
             // The parser cannot tell this request from the command that releases held messages.

@@ -38,7 +38,7 @@ pub(super) fn judge(test: &Test, execution: &RunExecution, document: &JsonReport
             record.complete(at.0, index(actor), &outcome);
         }
     }
-    for arrow in trace.story.arrows.iter() {
+    for arrow in trace.timeline.arrows.iter() {
         let outcome = match arrow.end {
             MessageOutcome::InFlight => ::node::MessageOutcome::InFlight,
             MessageOutcome::Delivered => ::node::MessageOutcome::Arrived,
@@ -46,7 +46,7 @@ pub(super) fn judge(test: &Test, execution: &RunExecution, document: &JsonReport
             MessageOutcome::ReceiverDown => ::node::MessageOutcome::ReceiverDown,
             _ => ::node::MessageOutcome::Lost,
         };
-        let kind = trace.story.kinds[usize::from(arrow.kind)];
+        let kind = trace.timeline.kinds[usize::from(arrow.kind)];
         record.message((index(arrow.from), index(arrow.to)), kind, (arrow.sent.0, arrow.ended.0), outcome);
     }
     let early_end = super::has_node_failed(execution).then_some("a node stopped");
@@ -109,8 +109,8 @@ pub(super) fn print_logs(args: &NodeArgs, test: &Test, trace: &Trace, out: &mut 
             lines.push((at, format!("{node}  {text}")));
         }
     }
-    for (id, arrow) in trace.story.arrows.iter().enumerate() {
-        let kind = trace.story.kinds[usize::from(arrow.kind)];
+    for (id, arrow) in trace.timeline.arrows.iter().enumerate() {
+        let kind = trace.timeline.kinds[usize::from(arrow.kind)];
         let line = |verb: &str| format!("{verb}  #{id} {} → {} {kind}", name(arrow.from), name(arrow.to));
         lines.extend(args.log_net_send.then(|| (arrow.sent, line("send"))));
         let is_received = args.log_net_recv && arrow.end == MessageOutcome::Delivered;

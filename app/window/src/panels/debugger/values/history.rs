@@ -227,13 +227,13 @@ impl ChangeRow {
             painter.rect_filled(rect, 4, palette.raised);
         }
         if self.is_current {
-            painter.rect_filled(rect.with_max_x(rect.left() + 3.0), 1, palette.act);
+            painter.rect_filled(rect.with_max_x(rect.left() + 3.0), 1, palette.accent);
         }
         widgets::paint_focus_ring(ui, &response, rect.shrink(4.0), 2);
         let (ink, detail) =
             if is_future { (palette.faint, palette.faint) } else { (palette.text, palette.soft) };
         let (left, top) = (rect.left() + TIME_WIDTH, rect.top() + spacing::TIGHT_GAP);
-        painter.galley(pos2(rect.left() + spacing::STANDARD_GAP, top), self.time, palette.act);
+        painter.galley(pos2(rect.left() + spacing::STANDARD_GAP, top), self.time, palette.accent);
         painter.galley(pos2(left, top + self.value.size().y), self.event, detail);
         painter.galley(pos2(left, top), self.value, ink);
         painter.galley(pos2(rect.right() - self.line.size().x - spacing::TIGHT_GAP, top), self.line, detail);

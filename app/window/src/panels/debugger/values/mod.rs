@@ -6,7 +6,7 @@ pub(crate) mod messages;
 mod output;
 
 use actions::icon::Icon;
-use actions::{UiAction, ValuesAction, ValuesTab};
+use actions::{Action, ValuesAction, ValuesTab};
 use drawing::theme::{self, spacing};
 use drawing::widgets;
 use eframe::egui::{Align, Key, Label, Layout, ScrollArea, Ui};
@@ -37,7 +37,7 @@ pub(crate) struct ValuesPane {
 }
 
 impl ValuesPane {
-    pub fn show(&mut self, ui: &mut Ui, state: &State, _actions: &mut Vec<UiAction>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, _actions: &mut Vec<Action>) {
         let tab = state.debugger.values.tab;
         let is_wide = ui.available_width() >= MIN_WIDTH_FOR_ONE_ROW;
         ui.spacing_mut().item_spacing.y = spacing::TIGHT_GAP;
@@ -74,7 +74,7 @@ impl ValuesPane {
         });
     }
 
-    pub fn show_history(&mut self, ui: &mut Ui, state: &State, _actions: &mut Vec<UiAction>) {
+    pub fn show_history(&mut self, ui: &mut Ui, state: &State, _actions: &mut Vec<Action>) {
         match &state.debugger.values.history {
             Some(history) => self.history.show(ui, state, history),
             None => show_notice(ui, "Click a value to list its changes."),

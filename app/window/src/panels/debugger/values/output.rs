@@ -188,7 +188,7 @@ impl OutputList {
         let height = ui.available_height();
         let has_moved = self.last_autoscroll_cache_key.replace((past, height)) != Some((past, height))
             && !self.is_autoscroll_suspended_by_click;
-        self.is_autoscroll_suspended_by_click &= state.working.is_some();
+        self.is_autoscroll_suspended_by_click &= state.seek_progress.is_some();
         let mut clicked = None;
         let area = ScrollArea::vertical().auto_shrink(false).animated(false).min_scrolled_height(0.0);
         area.show_rows(ui, row, count, |ui, rows| {

@@ -63,13 +63,16 @@ impl Item {
     /// Paints the item. It is a toggle button if `response` senses clicks.
     pub fn show(&self, ui: &Ui, response: &Response, description: &str, scale: f32) {
         let (palette, painter) = (theme::palette(ui), ui.painter());
-        let usual =
-            if self.is_selected { (palette.act, palette.on_act) } else { (palette.raised, palette.text) };
+        let usual = if self.is_selected {
+            (palette.accent, palette.on_accent)
+        } else {
+            (palette.raised, palette.text)
+        };
         let (mut fill, ink) = self.colours.unwrap_or(usual);
         let mut outline = palette.link;
         if response.sense.senses_click() {
             widgets::set_accessible_selection(ui, response, Role::Button, self.is_selected, description);
-            (fill, outline) = (widgets::hover_or_press_fill(ui, response, fill), palette.act);
+            (fill, outline) = (widgets::hover_or_press_fill(ui, response, fill), palette.accent);
             response.clone().on_hover_cursor(CursorIcon::PointingHand);
         } else {
             widgets::set_accessible_name(ui, response, Role::Label, description);

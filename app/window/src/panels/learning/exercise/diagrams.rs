@@ -63,7 +63,7 @@ fn space_time(
         let has_arrow_above =
             execution.messages().any(|(a, b)| [a, b].contains(&index) && node(a).min(node(b)) < node(index));
         let side = if has_arrow_above || node(index) + 1 == events::NODES { 1.0 } else { -1.0 };
-        let colour = if evidence.as_flattened().contains(&index) { palette.holds } else { palette.act };
+        let colour = if evidence.as_flattened().contains(&index) { palette.holds } else { palette.accent };
         if !caption.is_empty() {
             board.caption(centre + vec2(0.0, side * (radius + 12.0 * board.scale)), &caption, colour);
         }
@@ -99,7 +99,7 @@ pub(super) fn cut(ui: &mut Ui, marks: &Marks<'_>, cut: &Cut) -> Option<usize> {
     let execution = &cut.execution;
     let board = space_time_board(ui, marks, execution);
     let painter = board.ui.painter();
-    let colour = theme::palette(board.ui).act;
+    let colour = theme::palette(board.ui).accent;
     let mut edge = Vec::new();
     for node in 0..events::NODES {
         let last = marks.picked.iter().filter(|event| execution.events[**event].node == node).max();
@@ -154,7 +154,7 @@ pub(super) fn history(ui: &mut Ui, marks: &Marks<'_>, history: &History, claim: 
 
     for (position, index) in order.iter().enumerate() {
         let anchor = points.get(position).copied().unwrap_or(bars[*index].left_top() + vec2(12.0, 0.0));
-        let colour = if marks.is_solved { palette.holds } else { palette.act };
+        let colour = if marks.is_solved { palette.holds } else { palette.accent };
         board.caption(anchor - vec2(0.0, 13.0 * scale), &format!("#{}", position + 1), colour);
     }
     for point in points {
@@ -273,7 +273,7 @@ pub(super) fn schedule(ui: &mut Ui, marks: &Marks<'_>, schedule: &Schedule) -> O
         }
         board.label(&item, &marks.facts[index]);
     }
-    conflicts.iter().for_each(|pair| board.arrow(pair.map(centre), 23.0 * board.scale, palette.act));
+    conflicts.iter().for_each(|pair| board.arrow(pair.map(centre), 23.0 * board.scale, palette.accent));
     for pair in conflicts {
         let [from, to] = pair.map(|index| schedule::name(schedule.accesses[index].transaction));
         // A steep arrow is too short to carry its label, which goes beside it.
@@ -282,7 +282,7 @@ pub(super) fn schedule(ui: &mut Ui, marks: &Marks<'_>, schedule: &Schedule) -> O
         board.caption(
             between_lanes(&board, pair.map(centre)) + vec2(aside, 0.0),
             &format!("{from} → {to}"),
-            palette.act,
+            palette.accent,
         );
     }
 
@@ -334,11 +334,11 @@ pub(super) fn quorums(ui: &mut Ui, marks: &Marks<'_>, quorums: Quorums, size: us
         board.ui.painter().rect(
             band,
             10.0,
-            palette.act.gamma_multiply(0.1),
-            board.stroke(palette.act),
+            palette.accent.gamma_multiply(0.1),
+            board.stroke(palette.accent),
             StrokeKind::Inside,
         );
-        label(set, outward * 52.0, &format!("{name}: {} of {nodes}", set.len()), palette.act);
+        label(set, outward * 52.0, &format!("{name}: {} of {nodes}", set.len()), palette.accent);
     }
 
     // In the worst case, the Byzantine replicas are among the shared ones.

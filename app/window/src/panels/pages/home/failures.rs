@@ -1,6 +1,6 @@
 //! The Failures page: a card for each real incident or published failure that the app can replay.
 
-use actions::UiAction;
+use actions::Action;
 use actions::icon::Icon;
 use actions::verdict::Verdict;
 use drawing::icons;
@@ -17,7 +17,7 @@ const THUMBNAIL_SIZE: Vec2 = vec2(140.0, 84.0);
 const MAX_TITLE_LINES: usize = 4;
 const MAX_DESCRIPTION_LINES: usize = 5;
 
-pub(super) fn show(ui: &mut Ui, thumbnails: &mut ThumbnailCache, actions: &mut Vec<UiAction>) {
+pub(super) fn show(ui: &mut Ui, thumbnails: &mut ThumbnailCache, actions: &mut Vec<Action>) {
     show_introduction(
         ui,
         "Real outages, and failures that papers warn about. Replay each one, fix it, or break it another way.",
@@ -37,13 +37,14 @@ fn show_failure_card(
     rect: Rect,
     failure: &GalleryEntry,
     thumbnails: &mut ThumbnailCache,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let palette = theme::palette(ui);
     let name = format!("Play {}", failure.title);
-    let response = tile::show_card(ui, rect, Id::unique(("failure", failure.title)), &name, failure.told);
+    let response =
+        tile::show_card(ui, rect, Id::unique(("failure", failure.title)), &name, failure.description);
     if response.clicked() {
-        actions.push(UiAction::PlayFailure(failure.title));
+        actions.push(Action::PlayFailure(failure.title));
     }
     if !ui.is_rect_visible(rect) {
         return;
@@ -68,8 +69,13 @@ fn show_failure_card(
     let below = figure.bottom() + spacing::STANDARD_GAP;
     ui.painter().galley(pos2(left, figure.center().y - title.size().y / 2.0), title, palette.text);
     let font = (TextSize::Secondary, FontWeight::Regular);
-    let told =
-        layout_limited_lines(ui, failure.told, font, palette.soft, (inner.width(), MAX_DESCRIPTION_LINES));
+    let told = layout_limited_lines(
+        ui,
+        failure.description,
+        font,
+        palette.soft,
+        (inner.width(), MAX_DESCRIPTION_LINES),
+    );
     ui.painter().galley(pos2(inner.left(), below), told, palette.soft);
 
     // The footer has the outcome and the copy-link button.
@@ -97,11 +103,11 @@ fn show_failure_card(
     response.on_hover_text(failure.source);
 }
 
-fn show_copy_link_button(ui: &mut Ui, rect: Rect, failure: &GalleryEntry, actions: &mut Vec<UiAction>) {
+fn show_copy_link_button(ui: &mut Ui, rect: Rect, failure: &GalleryEntry, actions: &mut Vec<Action>) {
     let mut ui = ui.new_child(UiBuilder::new().id_salt(("link", failure.title)).max_rect(rect));
     let name = format!("Copy link to {}", failure.title);
     if widgets::icon_button(&mut ui, Icon::Link, &name, "").clicked() {
-        actions.extend(failure.autoplay_link().map(UiAction::Copy));
-        actions.push(UiAction::Copied("Link copied. It opens and plays this run."));
+        actions.extend(failure.autoplay_link().map(Action::Copy));
+        actions.push(Action::Copied("Link copied. It opens and plays this run."));
     }
 }

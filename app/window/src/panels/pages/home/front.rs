@@ -1,8 +1,8 @@
 //! The home page itself: the search, where the learner left off, the course by week, and a few other ways in.
 
-use actions::command::Command;
+use actions::command::MenuCommand;
 use actions::icon::Icon;
-use actions::{LessonAction, UiAction};
+use actions::{Action, LessonAction};
 use drawing::icons;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::{self, Button, layout_limited_lines, paint_focus_ring};
@@ -74,7 +74,7 @@ pub(super) fn show(
     state: &State,
     search: &mut CommandSearch,
     thumbnails: &mut ThumbnailCache,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let width = ui.available_width();
     if width < MIN_TWO_COLUMN_WIDTH {
@@ -137,12 +137,7 @@ fn show_search(ui: &mut Ui, state: &State, search: &mut CommandSearch) {
 }
 
 /// Shows the card that resumes where the user left off.
-fn show_resume_card(
-    ui: &mut Ui,
-    state: &State,
-    thumbnails: &mut ThumbnailCache,
-    actions: &mut Vec<UiAction>,
-) {
+fn show_resume_card(ui: &mut Ui, state: &State, thumbnails: &mut ThumbnailCache, actions: &mut Vec<Action>) {
     let card = ResumeCard::of(state);
     let frame = theme::card_frame(ui).fill(theme::palette(ui).panel).stroke(theme::divider_stroke(ui));
     frame.show(ui, |ui| {
@@ -173,7 +168,7 @@ fn show_resume_card(
 
 /// Lists the user-written lessons in the lesson folder that was opened last, in the folder's order. Finished ones are marked
 /// "Done".
-pub(super) fn show_imported_lessons(ui: &mut Ui, saved: &SavedState, actions: &mut Vec<UiAction>) {
+pub(super) fn show_imported_lessons(ui: &mut Ui, saved: &SavedState, actions: &mut Vec<Action>) {
     let Some(folder) = &saved.folder else { return };
     let done = folder.files.iter().filter(|file| saved.has_finished_lesson(&file.name)).count();
     let title = if folder.title.is_empty() { "Imported lessons" } else { &folder.title };
@@ -181,7 +176,7 @@ pub(super) fn show_imported_lessons(ui: &mut Ui, saved: &SavedState, actions: &m
     for (number, file) in (1..).zip(&folder.files) {
         ui.horizontal(|ui| {
             if widgets::text_link(ui, &format!("{number}. {}", file.title)).clicked() {
-                actions.push(UiAction::Lesson(LessonAction::Begin(file.name.clone())));
+                actions.push(Action::Lesson(LessonAction::Begin(file.name.clone())));
             }
             if saved.has_finished_lesson(&file.name) {
                 ui.label(theme::secondary_text(ui, "Done"));
@@ -190,7 +185,7 @@ pub(super) fn show_imported_lessons(ui: &mut Ui, saved: &SavedState, actions: &m
     }
 }
 
-fn show_ways_in(ui: &mut Ui, actions: &mut Vec<UiAction>) {
+fn show_ways_in(ui: &mut Ui, actions: &mut Vec<Action>) {
     show_section_heading(ui, "Other ways in", "");
     let palette = theme::palette(ui);
     let cards = tile::allocate_cards(ui, WAYS_IN.len(), MIN_WAY_IN_WIDTH, WAY_IN_HEIGHT);
@@ -201,8 +196,8 @@ fn show_ways_in(ui: &mut Ui, actions: &mut Vec<UiAction>) {
         }
 
         let centre = rect.left_center() + vec2(34.0, 0.0);
-        ui.painter().circle_filled(centre, 20.0, theme::blend_colours(palette.panel, palette.act, 36));
-        icons::paint_icon(ui.painter(), icon, centre, spacing::LARGE_ICON_SIZE, palette.act);
+        ui.painter().circle_filled(centre, 20.0, theme::blend_colours(palette.panel, palette.accent, 36));
+        icons::paint_icon(ui.painter(), icon, centre, spacing::LARGE_ICON_SIZE, palette.accent);
 
         let left = rect.left() + 66.0;
         let room = (rect.right() - left - 12.0).max(20.0);
@@ -218,7 +213,7 @@ fn show_ways_in(ui: &mut Ui, actions: &mut Vec<UiAction>) {
 
 /// Shows links to the history editor, the failures that the user has caused, the consistency models, the
 /// figures and the welcome screen.
-fn show_footer(ui: &mut Ui, saved: &SavedState, actions: &mut Vec<UiAction>) {
+fn show_footer(ui: &mut Ui, saved: &SavedState, actions: &mut Vec<Action>) {
     let notes = saved.field_guide.len();
     ui.add_space(spacing::WIDE_GAP);
     ui.horizontal_wrapped(|ui| {
@@ -228,17 +223,17 @@ fn show_footer(ui: &mut Ui, saved: &SavedState, actions: &mut Vec<UiAction>) {
             actions.push(editor_address::open_action());
         }
         for key in [
-            Command::ShowCausedFailures,
-            Command::ShowConsistencyModels,
-            Command::ShowFigures,
-            Command::ShowWelcomeScreen,
+            MenuCommand::ShowCausedFailures,
+            MenuCommand::ShowConsistencyModels,
+            MenuCommand::ShowFigures,
+            MenuCommand::ShowWelcomeScreen,
         ] {
             let name = match key {
-                Command::ShowCausedFailures if notes > 0 => format!("{} ({notes})", key.entry().label),
+                MenuCommand::ShowCausedFailures if notes > 0 => format!("{} ({notes})", key.entry().label),
                 _ => key.entry().label.to_owned(),
             };
             if widgets::text_link(ui, &name).on_hover_text(key.entry().tooltip).clicked() {
-                actions.push(UiAction::Window(key));
+                actions.push(Action::Menu(key));
             }
         }
     });

@@ -1,7 +1,7 @@
 //! The header of the home page and the pages beside it: the logo, the navigation, and buttons for search and preferences.
 
-use actions::command::Command;
-use actions::{SidePanelTab, UiAction};
+use actions::command::MenuCommand;
+use actions::{Action, SidePanelTab};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets;
 use eframe::egui::{Align, CursorIcon, Frame, Layout, Panel, Role, Sense, Stroke, Ui, vec2};
@@ -19,7 +19,7 @@ const MIN_ONE_ROW_WIDTH: f32 = 780.0;
 /// The space on each side of a link in the navigation, in points.
 const LINK_PADDING: f32 = 12.0;
 
-pub(super) fn show(ui: &mut Ui, state: &State, page: Page, is_phone: bool, actions: &mut Vec<UiAction>) {
+pub(super) fn show(ui: &mut Ui, state: &State, page: Page, is_phone: bool, actions: &mut Vec<Action>) {
     let width = ui.available_width();
     let has_one_row = width >= MIN_ONE_ROW_WIDTH;
     top_bar::page_bar(ui, is_phone).show_separator_line(has_one_row).show(ui, |ui| {
@@ -48,7 +48,7 @@ pub(super) fn show(ui: &mut Ui, state: &State, page: Page, is_phone: bool, actio
 }
 
 /// Shows a link to each page, and underlines the one to `current`.
-fn show_navigation(ui: &mut Ui, current: Page, padding: f32, actions: &mut Vec<UiAction>) {
+fn show_navigation(ui: &mut Ui, current: Page, padding: f32, actions: &mut Vec<Action>) {
     let palette = theme::palette(ui);
     ui.spacing_mut().item_spacing.x = 0.0;
     for page in NAVIGATION {
@@ -69,7 +69,7 @@ fn show_navigation(ui: &mut Ui, current: Page, padding: f32, actions: &mut Vec<U
         );
         if is_current {
             ui.ctx().accesskit_node_builder(response.id, |node| node.set_description("Current page"));
-            let line = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.act);
+            let line = Stroke::new(spacing::HIGHLIGHT_RING_STROKE_WIDTH, palette.accent);
             ui.painter().hline(rect.x_range().shrink(padding / 2.0), rect.bottom() - line.width, line);
         }
 
@@ -80,18 +80,18 @@ fn show_navigation(ui: &mut Ui, current: Page, padding: f32, actions: &mut Vec<U
 }
 
 /// Shows the header's right end, from right to left.
-fn show_tools(ui: &mut Ui, state: &State, page: Page, actions: &mut Vec<UiAction>) {
+fn show_tools(ui: &mut Ui, state: &State, page: Page, actions: &mut Vec<Action>) {
     ui.spacing_mut().item_spacing.x = spacing::TIGHT_GAP;
     let link_width = widgets::link_width(ui, WRITE_YOUR_OWN_LABEL) + spacing::STANDARD_GAP;
     let button_width = theme::control_height(ui) + spacing::TIGHT_GAP;
 
     // The home page has a search field of its own, and the preferences also offer the theme.
-    let search = (page != Page::Home).then_some(Command::OpenCommandPalette);
+    let search = (page != Page::Home).then_some(MenuCommand::OpenCommandPalette);
     let has_room = ui.available_width() >= link_width + (2 + search.iter().count()) as f32 * button_width;
-    let theme = has_room.then_some(Command::ToggleTheme);
-    for command in [Some(Command::ShowPreferences), theme, search].into_iter().flatten() {
+    let theme = has_room.then_some(MenuCommand::ToggleTheme);
+    for command in [Some(MenuCommand::ShowPreferences), theme, search].into_iter().flatten() {
         if top_bar::command_icon_button(ui, command).clicked() {
-            actions.push(UiAction::Window(command));
+            actions.push(Action::Menu(command));
         }
     }
 
@@ -102,8 +102,8 @@ fn show_tools(ui: &mut Ui, state: &State, page: Page, actions: &mut Vec<UiAction
     if widgets::text_link(ui, WRITE_YOUR_OWN_LABEL).clicked() {
         // Reopening the lab would discard a run that is in progress there.
         let is_open = state.lab().about().id == USER_PROGRAM_LAB_ID && state.lesson.is_none();
-        actions.push(if is_open { UiAction::Open(None) } else { UiAction::OpenLab(USER_PROGRAM_LAB_ID) });
-        actions.push(UiAction::ShowTab(SidePanelTab::CodeEditor));
-        actions.push(UiAction::Window(Command::EditProgram));
+        actions.push(if is_open { Action::Open(None) } else { Action::OpenLab(USER_PROGRAM_LAB_ID) });
+        actions.push(Action::ShowTab(SidePanelTab::CodeEditor));
+        actions.push(Action::Menu(MenuCommand::EditProgram));
     }
 }

@@ -1,6 +1,6 @@
 //! The Labs page, which groups the labs by the problem that they demonstrate.
 
-use actions::UiAction;
+use actions::Action;
 use eframe::egui::{Id, Ui};
 use state::pages::address::Page;
 use state::pages::home;
@@ -9,7 +9,7 @@ use super::thumbnail::{ThumbnailCache, ThumbnailSubject};
 use super::tile::{self, LessonProgressMark, ThumbnailTile, TileGrid};
 use super::{show_introduction, show_page_title};
 
-pub(super) fn show(ui: &mut Ui, thumbnails: &mut ThumbnailCache, actions: &mut Vec<UiAction>) {
+pub(super) fn show(ui: &mut Ui, thumbnails: &mut ThumbnailCache, actions: &mut Vec<Action>) {
     show_page_title(ui, Page::Labs);
     show_introduction(
         ui,
@@ -31,7 +31,7 @@ pub(super) fn show(ui: &mut Ui, thumbnails: &mut ThumbnailCache, actions: &mut V
         };
         let response = tile::show_tile(ui, thumbnails, grid, rect, Id::unique(("lab", about.id)), &tile);
         if response.on_hover_text(about.summary).clicked() {
-            actions.push(UiAction::OpenLab(about.id));
+            actions.push(Action::OpenLab(about.id));
         }
     });
 }

@@ -1,6 +1,6 @@
 //! The Lessons page: the core course by week, the electives by learning path, and the short routes.
 
-use actions::UiAction;
+use actions::Action;
 use drawing::theme::spacing;
 use eframe::egui::{Align, Rect, Ui, style::ScrollAnimation, vec2};
 use state::State;
@@ -24,7 +24,7 @@ pub(super) fn show(
     thumbnails: &mut ThumbnailCache,
     section: LessonSection,
     is_arriving: bool,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let (section, week) = match section {
         LessonSection::Week(week) => (LessonSection::Core, Some(week)),

@@ -20,7 +20,7 @@ mod tile;
 mod weeks;
 
 use actions::within::Within;
-use actions::{AppPage, UiAction};
+use actions::{Action, AppPage};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{CentralPanel, Event, Key, Label, Rect, ScrollArea, Ui, UiBuilder, pos2, vec2};
@@ -72,7 +72,7 @@ impl HomePage {
         state: &State,
         section: AppPage,
         is_phone: bool,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         self.thumbnails.begin_frame();
         let page = state.page_for(section);
@@ -119,15 +119,15 @@ impl HomePage {
         }
 
         let escaped = ui.input(|input| input.key_pressed(Key::Escape));
-        if escaped && state.page.is_none() {
+        if escaped && state.overlay.is_none() {
             match self.search_field.is_query_blank() {
-                true => actions.push(UiAction::Open(None)),
+                true => actions.push(Action::Open(None)),
                 false => self.search_field.clear(),
             }
         }
     }
 
-    fn show_body(&mut self, ui: &mut Ui, state: &State, page: Page, actions: &mut Vec<UiAction>) {
+    fn show_body(&mut self, ui: &mut Ui, state: &State, page: Page, actions: &mut Vec<Action>) {
         let thumbnails = &mut self.thumbnails;
         let contents = match page {
             Page::Home => return front::show(ui, state, &mut self.search_field, thumbnails, actions),

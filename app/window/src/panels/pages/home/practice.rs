@@ -1,6 +1,6 @@
 //! The Practice page: the problems by kind, topic and difficulty, with the learner's best scores.
 
-use actions::UiAction;
+use actions::Action;
 use drawing::theme::{self, spacing};
 use drawing::widgets;
 use eframe::egui::Ui;
@@ -25,7 +25,7 @@ pub(super) fn show_sections(
     open: PracticeSection,
     is_arriving: bool,
     filter: &mut String,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     let note = if open == PracticeSection::ProgrammingLessons {
         routes::describe_done(state, programming_lessons().iter().flat_map(|path| &path.stops))
@@ -56,7 +56,7 @@ pub(super) fn show_problems(
     thumbnails: &mut ThumbnailCache,
     section: PracticeSection,
     filter: &mut String,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     ui.scope(|ui| {
         ui.set_max_width(ui.available_width().min(MAX_FILTER_WIDTH));

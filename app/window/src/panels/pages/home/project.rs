@@ -1,6 +1,6 @@
 //! The Project page: the stages, as cards that show the learner's progress.
 
-use actions::UiAction;
+use actions::Action;
 use actions::verdict::Verdict;
 use drawing::icons;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
@@ -33,7 +33,7 @@ const COVER_LESSONS: [&str; STAGES.len()] = [
     "coordinator-gone",
 ];
 
-pub(super) fn show(ui: &mut Ui, state: &State, thumbnails: &mut ThumbnailCache, actions: &mut Vec<UiAction>) {
+pub(super) fn show(ui: &mut Ui, state: &State, thumbnails: &mut ThumbnailCache, actions: &mut Vec<Action>) {
     show_introduction(ui, PROJECT_SUMMARY);
     let done = STAGES.iter().filter(|stage| state.saved.stage_progress(stage) == StageProgress::Done);
     ui.label(theme::secondary_text(ui, format!("{} of {} stages done", done.count(), STAGES.len())));
@@ -50,7 +50,7 @@ pub(super) fn show(ui: &mut Ui, state: &State, thumbnails: &mut ThumbnailCache, 
 }
 
 /// Shows a card's frame and text, with the learner's progress at its foot.
-fn show_card(ui: &Ui, rect: Rect, saved: &SavedState, stage: &Stage, actions: &mut Vec<UiAction>) {
+fn show_card(ui: &Ui, rect: Rect, saved: &SavedState, stage: &Stage, actions: &mut Vec<Action>) {
     let palette = theme::palette(ui);
     let progress = saved.stage_progress(stage);
     let is_next = saved.next_stage() == Some(stage);
@@ -67,7 +67,7 @@ fn show_card(ui: &Ui, rect: Rect, saved: &SavedState, stage: &Stage, actions: &m
         actions.push(open_stage_action(stage));
     }
     if is_next {
-        let line = Stroke::new(spacing::LINE_WIDTH, palette.act);
+        let line = Stroke::new(spacing::LINE_WIDTH, palette.accent);
         ui.painter().rect_stroke(rect, spacing::CARD_CORNER_RADIUS, line, StrokeKind::Inside);
     }
 
@@ -88,7 +88,7 @@ fn show_card(ui: &Ui, rect: Rect, saved: &SavedState, stage: &Stage, actions: &m
         icons::paint_icon_on_background(ui.painter(), icon, centre, size, palette.holds, palette.panel);
         foot.x += size + spacing::TIGHT_GAP;
     }
-    let ink = if is_next { palette.act } else { palette.soft };
+    let ink = if is_next { palette.accent } else { palette.soft };
     let font = (TextSize::Secondary, FontWeight::Medium);
     ui.painter().galley(foot, layout_limited_lines(ui, &note, font, ink, (text.width(), 1)), ink);
 }

@@ -1,7 +1,7 @@
 //! Chooses where the home page's main button leads.
 
 use super::thumbnail::ThumbnailSubject;
-use actions::{LessonAction, UiAction};
+use actions::{Action, LessonAction};
 use state::State;
 use state::learning::lesson::ActiveLesson;
 use state::pages::address::Page;
@@ -12,13 +12,13 @@ pub(super) struct ResumeCard<'a> {
     pub title: String,
     pub detail: String,
     pub button: &'static str,
-    pub action: UiAction,
+    pub action: Action,
     /// The label and the action of the link below the card.
-    pub link: Option<(String, UiAction)>,
+    pub link: Option<(String, Action)>,
 }
 
-fn open_lesson(id: &str) -> UiAction {
-    UiAction::Lesson(LessonAction::Begin(id.to_owned()))
+fn open_lesson(id: &str) -> Action {
+    Action::Lesson(LessonAction::Begin(id.to_owned()))
 }
 
 impl<'a> ResumeCard<'a> {
@@ -31,7 +31,7 @@ impl<'a> ResumeCard<'a> {
             title,
             detail,
             button: "Continue",
-            action: UiAction::Open(None),
+            action: Action::Open(None),
             link: next.map(|next| (format!("Next lesson: {}", next.title), open_lesson(&next.id))),
         };
 
@@ -56,7 +56,7 @@ impl<'a> ResumeCard<'a> {
 
     /// Leads to the lesson that follows the `finished` one or, if none is left, to the practice problems.
     fn after_lesson(self, state: &'a State, finished: &ActiveLesson) -> Self {
-        let link = Some((format!("Back to “{}”", self.title), UiAction::Open(None)));
+        let link = Some((format!("Back to “{}”", self.title), Action::Open(None)));
         let card = Self { heading: "Up next", button: "Start", link, ..self };
 
         let next_file =

@@ -1,6 +1,6 @@
 //! Shows lessons and problems as tiles, marked with the learner's progress.
 
-use actions::UiAction;
+use actions::Action;
 use eframe::egui::{Id, Ui};
 use lessons::Lesson;
 use state::State;
@@ -77,7 +77,7 @@ pub(super) fn show_tiles(
     thumbnails: &mut ThumbnailCache,
     (section, routes): (&str, &[Route]),
     is_ordered: bool,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) -> Id {
     let next_problem = state.saved.next_problem(None).filter(|_| !is_ordered);
     let progress = Progress { next_problem, ..Progress::of_course(state) };

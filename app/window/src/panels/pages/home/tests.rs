@@ -1,6 +1,6 @@
 //! Tests the home page while the web app's download arrives.
 
-use actions::{AppPage, UiAction};
+use actions::{Action, AppPage};
 use eframe::egui::{Role, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
@@ -18,7 +18,7 @@ fn card_top(window: &Harness<'_, App>) -> f32 {
 fn the_cards_below_the_course_stay_in_place_when_the_lessons_arrive() {
     downloads::mock_pending_download();
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.apply_action(UiAction::Open(Some(AppPage::Home)));
+    state.apply_action(Action::Open(Some(AppPage::Home)));
     let mut window = Harness::builder().with_size(vec2(1280.0, 800.0)).build_eframe(move |context| {
         drawing::theme::install_theme(&context.egui_ctx);
         App::from_state(state)

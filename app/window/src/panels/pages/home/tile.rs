@@ -225,7 +225,7 @@ pub fn show_tile(
         spacing::CARD_CORNER_RADIUS
     });
     let line = match tile.progress_mark {
-        LessonProgressMark::Recommended => Stroke::new(spacing::LINE_WIDTH, palette.act),
+        LessonProgressMark::Recommended => Stroke::new(spacing::LINE_WIDTH, palette.accent),
         LessonProgressMark::Unmarked | LessonProgressMark::Done => theme::divider_stroke(ui),
     };
     let fill = widgets::hover_or_press_fill(ui, &response, palette.panel);
@@ -247,7 +247,8 @@ pub fn show_tile(
     } else {
         Rect::from_min_max(pos2(rect.left(), frame.bottom() + spacing::STANDARD_GAP), rect.max)
     };
-    let ink = if tile.progress_mark == LessonProgressMark::Recommended { palette.act } else { palette.soft };
+    let ink =
+        if tile.progress_mark == LessonProgressMark::Recommended { palette.accent } else { palette.soft };
     let [title, note] = lay_out_title_and_subtitle(ui, grid, tile, ink);
     let whole = title.size().y + note.size().y;
     let top = if grid.is_list_layout { words.center().y - whole / 2.0 } else { words.top() };

@@ -1,6 +1,6 @@
 //! The core course on the home page: a card for each week. Where there is room, the card lists the week's lessons.
 
-use actions::UiAction;
+use actions::Action;
 use actions::icon::Icon;
 use drawing::icons;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
@@ -30,7 +30,7 @@ const COMPACT_TEXT_HEIGHT: f32 = 72.0;
 const PADDING: f32 = 12.0;
 const MARK_RADIUS: f32 = 6.0;
 
-pub(super) fn show(ui: &mut Ui, state: &State, thumbnails: &mut ThumbnailCache, actions: &mut Vec<UiAction>) {
+pub(super) fn show(ui: &mut Ui, state: &State, thumbnails: &mut ThumbnailCache, actions: &mut Vec<Action>) {
     let weeks = Vec::from_iter(Week::all());
     let is_ready = downloads::are_downloaded_texts_ready();
     let done = routes::describe_done(state, weeks.iter().flat_map(|week| &week.stops));
@@ -65,20 +65,14 @@ pub(super) fn show(ui: &mut Ui, state: &State, thumbnails: &mut ThumbnailCache, 
 }
 
 /// Shows the part of a card that opens the week on the Lessons page.
-fn open_week_on_click(
-    ui: &Ui,
-    rect: Rect,
-    week: &Week,
-    progress: &Progress<'_>,
-    actions: &mut Vec<UiAction>,
-) {
+fn open_week_on_click(ui: &Ui, rect: Rect, week: &Week, progress: &Progress<'_>, actions: &mut Vec<Action>) {
     let done = routes::describe_done(progress.state, &week.stops);
     if tile::show_card(ui, rect, Id::unique(("week", week.number)), &week.name(), &done).clicked() {
         actions.push(Page::Lessons(LessonSection::Week(week.number)).open_action());
     }
 
     if week.stops.iter().any(|stop| progress.mark(*stop) == LessonProgressMark::Recommended) {
-        let line = Stroke::new(spacing::LINE_WIDTH, theme::palette(ui).act);
+        let line = Stroke::new(spacing::LINE_WIDTH, theme::palette(ui).accent);
         ui.painter().rect_stroke(rect, spacing::CARD_CORNER_RADIUS, line, StrokeKind::Inside);
     }
 }
@@ -89,7 +83,7 @@ fn show_listing_card(
     week: &Week,
     progress: &Progress<'_>,
     thumbnails: &mut ThumbnailCache,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     open_week_on_click(ui, rect, week, progress, actions);
     let palette = theme::palette(ui);
@@ -114,7 +108,7 @@ fn show_listing_card(
     }
 }
 
-fn show_stop_row(ui: &Ui, rect: Rect, stop: Stop, progress: &Progress<'_>, actions: &mut Vec<UiAction>) {
+fn show_stop_row(ui: &Ui, rect: Rect, stop: Stop, progress: &Progress<'_>, actions: &mut Vec<Action>) {
     let response = ui.interact(rect, Id::unique(("stop", stop.title())), Sense::click());
     widgets::set_accessible_name(ui, &response, Role::Button, stop.title());
     let description = routes::describe_stop(stop, &progress.note(stop, true));
@@ -134,7 +128,7 @@ fn show_stop_row(ui: &Ui, rect: Rect, stop: Stop, progress: &Progress<'_>, actio
     let mark = progress.mark(stop);
     paint_mark(ui, rect.left_center() + vec2(12.0, 0.0), stop, mark);
 
-    let ink = if mark == LessonProgressMark::Recommended { palette.act } else { palette.text };
+    let ink = if mark == LessonProgressMark::Recommended { palette.accent } else { palette.text };
     let font = (TextSize::Body, FontWeight::Regular);
     let title = layout_limited_lines(ui, stop.title(), font, ink, (rect.width() - 28.0, 1));
     let is_elided = title.elided;
@@ -152,7 +146,7 @@ fn show_compact_card(
     week: &Week,
     progress: &Progress<'_>,
     thumbnails: &mut ThumbnailCache,
-    actions: &mut Vec<UiAction>,
+    actions: &mut Vec<Action>,
 ) {
     open_week_on_click(ui, rect, week, progress, actions);
     if !ui.is_rect_visible(rect) {
@@ -191,8 +185,12 @@ fn paint_mark(ui: &Ui, centre: Pos2, stop: Stop, mark: LessonProgressMark) {
         }
         (_, Stop::Problem(_)) => icons::paint_icon(painter, Icon::Flag, centre, 13.0, palette.soft),
         (LessonProgressMark::Recommended, _) => {
-            painter.circle_stroke(centre, MARK_RADIUS - 1.5, Stroke::new(spacing::LINE_WIDTH, palette.act));
-            painter.circle_filled(centre, 2.5, palette.act);
+            painter.circle_stroke(
+                centre,
+                MARK_RADIUS - 1.5,
+                Stroke::new(spacing::LINE_WIDTH, palette.accent),
+            );
+            painter.circle_filled(centre, 2.5, palette.accent);
         }
         (LessonProgressMark::Unmarked, _) => {
             let line = Stroke::new(spacing::HAIRLINE_WIDTH, palette.soft);

@@ -9,7 +9,7 @@ mod results;
 use actions::icon::Icon;
 use actions::text_format::bind_units;
 use actions::verdict::Verdict;
-use actions::{ActionQueue, AppPage, ProblemAction, ProblemView, UiAction};
+use actions::{Action, ActionQueue, AppPage, ProblemAction, ProblemView};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, CentralPanel, Frame, Layout, Margin, Panel, ScrollArea, Ui, accesskit};
@@ -70,7 +70,7 @@ impl ProblemInputs<'_> {
 
 /// What the learner asked for in this frame.
 struct Requests<'a> {
-    window: &'a mut Vec<UiAction>,
+    window: &'a mut Vec<Action>,
     problem: Vec<ProblemAction>,
 }
 
@@ -95,7 +95,7 @@ impl ProblemPage {
         &mut self,
         ui: &mut Ui,
         inputs: ProblemInputs<'_>,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) -> Vec<ProblemAction> {
         let mut requests = Requests { window: actions, problem: Vec::new() };
         show_header(ui, inputs, requests.window);
@@ -338,11 +338,7 @@ fn available_tabs(attempt: &Attempt, is_task_beside: bool) -> Vec<(Tab, &'static
     tabs
 }
 
-fn show_header(
-    ui: &mut Ui,
-    ProblemInputs { open, saved, .. }: ProblemInputs<'_>,
-    actions: &mut Vec<UiAction>,
-) {
+fn show_header(ui: &mut Ui, ProblemInputs { open, saved, .. }: ProblemInputs<'_>, actions: &mut Vec<Action>) {
     let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(12, 0));
     let height = spacing::TOP_BAR_HEIGHT.max(theme::control_height(ui) + spacing::STANDARD_GAP);
     Panel::top("top").exact_size(height).frame(frame).show(ui, |ui| {
@@ -368,7 +364,7 @@ fn show_win(ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>)
         None => {
             announce(ui, Verdict::Holds, "Every requirement is met", "Submit your work when you are ready.");
             if Button::primary("Submit").show(ui).clicked() {
-                requests.window.push(UiAction::Open(Some(AppPage::SubmitAssignment)));
+                requests.window.push(Action::Open(Some(AppPage::SubmitAssignment)));
             }
         }
     }

@@ -5,7 +5,7 @@
 mod outcomes;
 mod scope;
 
-use actions::UiAction;
+use actions::Action;
 use actions::icon::Icon;
 use actions::number_format::format_grouped_digits;
 use actions::orders::{OrderAction, TITLE};
@@ -35,7 +35,7 @@ pub(crate) struct OrderPanel {
 }
 
 impl OrderPanel {
-    pub(crate) fn show_dialog(&mut self, ui: &Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub(crate) fn show_dialog(&mut self, ui: &Ui, state: &State, actions: &mut Vec<Action>) {
         let screen = ui.ctx().content_rect();
         let frame = Frame::popup(ui.style()).inner_margin(spacing::PANEL_MARGIN);
         let modal = Modal::new(Id::unique("every order")).frame(frame).show(ui.ctx(), |ui| {
@@ -51,7 +51,7 @@ impl OrderPanel {
         }
     }
 
-    pub(crate) fn show_column(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<UiAction>) {
+    pub(crate) fn show_column(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         theme::keep_scroll_bars_visible(ui);
         ScrollArea::vertical().id_salt("every order").auto_shrink(false).min_scrolled_height(0.0).show(
             ui,
@@ -68,7 +68,7 @@ impl OrderPanel {
         ui: &mut Ui,
         state: &State,
         is_editable: bool,
-        actions: &mut Vec<UiAction>,
+        actions: &mut Vec<Action>,
     ) {
         theme::keep_scroll_bars_visible(ui);
         ScrollArea::vertical().id_salt("every order").auto_shrink(false).min_scrolled_height(0.0).show(
@@ -83,7 +83,7 @@ impl OrderPanel {
         );
     }
 
-    fn show(&mut self, ui: &mut Ui, state: &State, is_editable: bool, actions: &mut Vec<UiAction>) {
+    fn show(&mut self, ui: &mut Ui, state: &State, is_editable: bool, actions: &mut Vec<Action>) {
         ui.spacing_mut().item_spacing = Vec2::splat(spacing::STANDARD_GAP);
         let check = state.playback.order_check();
         announce(ui, state);
@@ -174,7 +174,7 @@ fn show_title(ui: &mut Ui, state: &State) {
     });
 }
 
-fn show_check(ui: &mut Ui, state: &State, check: &OrderCheck, actions: &mut Vec<UiAction>) {
+fn show_check(ui: &mut Ui, state: &State, check: &OrderCheck, actions: &mut Vec<Action>) {
     let report = state.playback.order_report();
     let is_guided = check.request.is_guided;
 
@@ -258,7 +258,7 @@ fn show_answer(ui: &mut Ui, state: &State, report: &Report, is_guided: bool) {
 }
 
 /// Offers the next request of each client. One that is still waiting for a response has to wait.
-fn show_requests(ui: &mut Ui, state: &State, report: &Report, actions: &mut Vec<UiAction>) {
+fn show_requests(ui: &mut Ui, state: &State, report: &Report, actions: &mut Vec<Action>) {
     for request in &report.next_requests {
         let Some((client, words)) = scope::split_request(request) else { continue };
         let is_idle = state.playback.view().actor(client).is_none_or(|actor| actor.waiting.is_none());
@@ -266,7 +266,7 @@ fn show_requests(ui: &mut Ui, state: &State, report: &Report, actions: &mut Vec<
 
         ui.horizontal(|ui| {
             let button = ui.add_enabled_ui(is_idle, |ui| Button::secondary(&label).show(ui)).inner;
-            actions.extend(button.clicked().then(|| UiAction::Do(request.clone())));
+            actions.extend(button.clicked().then(|| Action::Do(request.clone())));
             if let Some(outlook) = report.outlook(request) {
                 let description = capitalize_first(&outlook.to_string());
                 ui.ctx().accesskit_node_builder(button.id, |node| node.set_description(description));

@@ -120,7 +120,7 @@ fn show_stepper(ui: &mut Ui, name: &str, value: &mut Allowance, width: f32) {
 
 /// A request's client, and its other words, such as `write 1 7`.
 pub(super) fn split_request(request: &Command) -> Option<(ActorId, String)> {
-    let Command::Verb { verb, who, words } = request else { return None };
+    let Command::LabCommand { verb, who, words } = request else { return None };
     let words = std::iter::once(&**verb).chain(words.iter().map(|word| &**word));
     Some((who.actor()?, Vec::from_iter(words).join(" ")))
 }

@@ -68,10 +68,14 @@ impl SourceListing {
                 let is_highlighted = self.highlighted_line == Some(index);
                 if is_highlighted {
                     let band = Rect::from_x_y_ranges(rect.x_range(), row.y_range());
-                    painter.rect_filled(band, 0, palette.act.gamma_multiply(0.16));
-                    painter.rect_filled(band.with_max_x(band.left() + HIGHLIGHT_BAR_WIDTH), 0, palette.act);
+                    painter.rect_filled(band, 0, palette.accent.gamma_multiply(0.16));
+                    painter.rect_filled(
+                        band.with_max_x(band.left() + HIGHLIGHT_BAR_WIDTH),
+                        0,
+                        palette.accent,
+                    );
                 }
-                let colour = if is_highlighted { palette.act } else { palette.faint };
+                let colour = if is_highlighted { palette.accent } else { palette.faint };
                 let corner = pos2(viewport.left() - spacing::STANDARD_GAP, top);
                 painter.text(corner, Align2::RIGHT_TOP, index + 1, font.clone(), colour);
                 show_source_line(&mut ui.new_child(UiBuilder::new().id_salt(index).max_rect(row)), line);

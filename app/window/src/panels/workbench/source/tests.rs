@@ -1,6 +1,6 @@
 //! Tests that every rule and pothole can be found in its lab's source code, and that the viewer shows it.
 
-use actions::{RULES_TAB_ID, RunEdit, Selection, SidePanelTab, UiAction};
+use actions::{Action, RULES_TAB_ID, RunEdit, Selection, SidePanelTab};
 use eframe::egui::{Key, Vec2, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
@@ -33,7 +33,7 @@ fn played(lab: &'static dyn Lab) -> (Playback, Vec<RuleFiring>) {
     (playback, firings)
 }
 
-fn window(size: Vec2, playback: Playback, actions: Vec<UiAction>) -> Harness<'static, App> {
+fn window(size: Vec2, playback: Playback, actions: Vec<Action>) -> Harness<'static, App> {
     let mut saved = SavedState::default();
     saved.layout.reveal_all_panels();
     let mut state = State::new(playback, saved);
@@ -48,7 +48,7 @@ fn window(size: Vec2, playback: Playback, actions: Vec<UiAction>) -> Harness<'st
     window
 }
 
-fn lock_window(action: UiAction) -> Harness<'static, App> {
+fn lock_window(action: Action) -> Harness<'static, App> {
     window(DESK, played(catalog::lab("lock").unwrap()).0, vec![action])
 }
 
@@ -123,7 +123,7 @@ fn an_event_opens_the_line_that_ran_on_a_desk_and_on_a_phone() {
         let (playback, firings) = played(lab);
         let grant = firings.iter().rfind(|firing| firing.rule_id == "grant").unwrap();
         let actions =
-            vec![UiAction::Select(Selection::Event(grant.event)), UiAction::ShowTab(SidePanelTab::Inspector)];
+            vec![Action::Select(Selection::Event(grant.event)), Action::ShowTab(SidePanelTab::Inspector)];
         let mut window = window(size, playback, actions);
         press(&mut window, GRANT);
         window.get_by_label("clocks/src/lock/service.rs");
@@ -145,7 +145,7 @@ fn an_event_opens_the_line_that_ran_on_a_desk_and_on_a_phone() {
 
 #[test]
 fn a_rule_that_has_not_fired_opens_from_the_card() {
-    let mut window = lock_window(UiAction::ShowStrip(RULES_TAB_ID.to_owned()));
+    let mut window = lock_window(Action::ShowView(RULES_TAB_ID.to_owned()));
     press(&mut window, "Show the code: Redlock node receives Lock");
     window.get_by_label("clocks/src/lock/redlock.rs");
     assert!(window.query_all_by_label_contains("rule(\"vote\"").count() > 0);
@@ -153,11 +153,11 @@ fn a_rule_that_has_not_fired_opens_from_the_card() {
 
 #[test]
 fn a_pothole_leads_to_each_of_its_uses_and_to_the_other_files() {
-    let mut window = lock_window(UiAction::ShowTab(SidePanelTab::Settings));
+    let mut window = lock_window(Action::ShowTab(SidePanelTab::Settings));
     window
         .state_mut()
         .state_mut()
-        .apply_action(UiAction::Edit(RunEdit::Parameter("release_any=on".to_owned())));
+        .apply_action(Action::Edit(RunEdit::Parameter("release_any=on".to_owned())));
     window.run_steps(5);
     press(&mut window, "Show the code: Any client can unlock");
     window.get_by_label("clocks/src/lock/redlock.rs");
@@ -177,7 +177,7 @@ fn a_pothole_leads_to_each_of_its_uses_and_to_the_other_files() {
 #[test]
 fn a_failed_download_can_be_retried() {
     sources::mock_pending_download("lock");
-    let mut window = lock_window(UiAction::ShowStrip(RULES_TAB_ID.to_owned()));
+    let mut window = lock_window(Action::ShowView(RULES_TAB_ID.to_owned()));
     press(&mut window, GRANT);
     window.get_by_label("Loading the source code…");
     for wrong in ["", "<!doctype html>", "\u{c}clocks/src/a.rs\ncut short"] {

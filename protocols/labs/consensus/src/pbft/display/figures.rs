@@ -4,7 +4,7 @@
 
 use super::raft_comparison;
 use crate::pbft::{Actor, Durable, Fact, Pbft, Replica, SequenceNumber};
-use sim::lab::Running;
+use sim::lab::Simulation;
 use sim::prelude::figures::*;
 use sim::trace::TraceRecorder;
 use sim::{RunPosition, World, bars};
@@ -155,7 +155,7 @@ fn kilobytes_per_write_points(scheme_index: u32) -> Vec<CurvePoint> {
     for sample in 0..80 {
         let until = RunPosition::end_of(Time::millis(5 * sample));
         world.advance(until, 1_000_000, &mut TraceRecorder::discarding());
-        sent.extend(world.view().flights.iter().map(|flight| (flight.id, flight.bytes)));
+        sent.extend(world.view().in_flight.iter().map(|flight| (flight.id, flight.bytes)));
     }
     let bytes: u32 = sent.values().sum();
     vec![(0, f64::from(scheme_index), f64::from(bytes) / 1_000.0)]
@@ -167,7 +167,7 @@ fn message_count_points(cluster_size_index: u32) -> Vec<CurvePoint> {
     let trace =
         idle_cluster_experiment(cluster_size_index + 1).command(SAMPLE_WRITE_COMMAND).run(Span::secs(2));
     let count = |kind| match kind {
-        "total" => trace.story.arrows.len() as f64,
+        "total" => trace.timeline.arrows.len() as f64,
         "request" => trace.count_messages(&["put"]),
         kind => trace.count_messages(&[kind]),
     };
@@ -218,8 +218,9 @@ fn commit_messages_received(trace: &Trace) -> Option<usize> {
     let n2 = ActorId::node(2);
     let mut at_n2 = trace.facts.iter().filter(|record| record.actor == n2);
     let fact = at_n2.find(|record| matches!(record.downcast(), Some(Fact::Committed { .. })))?;
-    let kind = trace.story.kinds.iter().position(|kind| *kind == "commit")?;
-    let commits = trace.story.arrows.iter().filter(|arrow| usize::from(arrow.kind) == kind && arrow.to == n2);
+    let kind = trace.timeline.kinds.iter().position(|kind| *kind == "commit")?;
+    let commits =
+        trace.timeline.arrows.iter().filter(|arrow| usize::from(arrow.kind) == kind && arrow.to == n2);
     let heard = commits.filter(|arrow| arrow.end_event <= fact.event && arrow.ended <= fact.at);
     Some(heard.count() + 1)
 }
@@ -248,7 +249,7 @@ mod tests {
 
     /// Computes a figure's measured points, as the app does.
     fn ours(figure: &Figure) -> Vec<CurvePoint> {
-        let FigureReproductionMethod::Computed { parts, part, .. } = figure.ours else {
+        let FigureReproductionMethod::Computed { parts, part, .. } = figure.simulated else {
             panic!("{} is not computed", figure.id)
         };
         (0..parts).flat_map(part).collect()

@@ -71,7 +71,7 @@ pub(crate) fn raft_pbft_comparison_points(case_index: u32) -> Vec<CurvePoint> {
     for seed in 0..RUNS_PER_LAB_AND_BEHAVIOUR {
         let trace = experiment.clone().seed(seed.into()).run(Span::secs(8));
         differ += u32::from(trace.violations.iter().any(|v| lab.invariants()[v.invariant].name == same));
-        let later = trace.story.operations.iter().filter(|it| it.invoked > BYZANTINE_START_TIME);
+        let later = trace.timeline.operations.iter().filter(|it| it.invoked > BYZANTINE_START_TIME);
         for operation in later.filter(|it| it.outcome != OperationOutcome::Pending) {
             ended += 1;
             answered += u32::from(operation.outcome != OperationOutcome::Unknown);

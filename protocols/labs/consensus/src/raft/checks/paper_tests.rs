@@ -10,7 +10,7 @@ use crate::raft::{
 };
 use crate::store::KeyValueStore;
 use sim::command::chaos::ChaosLevel;
-use sim::lab::{RunSetup, Running};
+use sim::lab::{RunSetup, Simulation};
 use sim::trace::TraceRecorder;
 use sim::{ActorId, Parameters, RunPosition, Span, Time, TimedCommand, World};
 use std::cell::RefCell;
@@ -84,7 +84,7 @@ impl TestCluster {
 
     /// Descriptions of the messages in flight from `from` to `to`, newest last.
     fn messages_in_flight(&self, from: ActorId, to: ActorId) -> Vec<String> {
-        let flights = self.world.view().flights.into_iter();
+        let flights = self.world.view().in_flight.into_iter();
         flights.filter(|f| f.from == from && f.to == to).map(|f| f.detail).collect()
     }
 }

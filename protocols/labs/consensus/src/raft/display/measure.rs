@@ -54,7 +54,7 @@ fn longest_failover_ms(trace: &Trace) -> f64 {
 
 /// The node's term when it crashed, if it was the leader.
 fn leader_term_at_crash(trace: &Trace, crash: &FactRecord) -> Option<u64> {
-    let bands = &trace.story.lane(crash.actor)?.bands;
+    let bands = &trace.timeline.lane(crash.actor)?.bands;
     let before = bands[..bands.partition_point(|band| band.event < crash.event)].last()?;
     match before.state {
         TimelineActorState::Role(role) if role.rank == RoleCategory::Leader => Some(role.version),

@@ -25,7 +25,7 @@ impl RaftNode {
     pub(super) fn on_extension_event(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Timer(Timer::TransferTimeout) => self.on_transfer_timeout(context),
-            Event::Verb { verb, words } => self.on_user_command(&verb, &words, context),
+            Event::LabCommand { verb, words } => self.on_user_command(&verb, &words, context),
             _ => {}
         }
     }

@@ -14,7 +14,7 @@ pub enum Invariant {
     NoResurrectedVersion,
     /// Within a bounded time after all faults heal, every write that is on any node reaches all N replicas of its key
     /// (§4.7).
-    #[always("the owners of a key become alike", once_mended)]
+    #[always("the owners of a key become alike", after_healing)]
     ReplicasConverge,
     /// With R + W > N, no faults and no membership changes, a read reflects every write that was acknowledged before it
     /// began.

@@ -93,10 +93,10 @@ pub(crate) fn count_lost_records(trace: &Trace) -> u64 {
         records.for_each(|record| *surviving.entry(record).or_default() += 1);
     }
     // With acks=0 a send completes at once, so its record may still be in flight.
-    let in_flight = trace.story.arrows.iter().filter(|arrow| arrow.ended == Time::MAX);
+    let in_flight = trace.timeline.arrows.iter().filter(|arrow| arrow.ended == Time::MAX);
     let in_flight: BTreeSet<_> = in_flight.map(|arrow| arrow.sent_by).collect();
     let is_in_flight = |it: &OperationRecord| it.output.is_empty() && in_flight.contains(&it.invoked_by);
-    let written = trace.story.operations.iter().filter(|it| it.is_ok() && !is_in_flight(it));
+    let written = trace.timeline.operations.iter().filter(|it| it.is_ok() && !is_in_flight(it));
     let mut lost = 0;
     for record in written.flat_map(records_written_by) {
         match surviving.get_mut(&record) {

@@ -34,7 +34,7 @@ fn measure_produce_latency_extremes(acks_index: u32) -> Vec<CurvePoint> {
         .set("latency_min=10ms latency_max=10ms sync_min=0s sync_max=0s work=0s")
         .set(&format!("reads_share=0 consumers=0 transactions=0 acks={acks}"))
         .run(Span::secs(60));
-    let sent = trace.story.operations.iter().filter(|operation| is_acknowledged_send(operation));
+    let sent = trace.timeline.operations.iter().filter(|operation| is_acknowledged_send(operation));
     let latencies: Samples = sent.filter_map(OperationRecord::latency).map(Span::milliseconds).collect();
     vec![(0, f64::from(acks_index), latencies.min()), (1, f64::from(acks_index), latencies.max())]
 }

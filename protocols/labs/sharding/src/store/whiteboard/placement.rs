@@ -196,7 +196,7 @@ impl Placement<'_> {
             value: (position / POSITIONS_PER_DEGREE).cast_signed(),
             range: 0..=359,
             step: 2,
-            edit: HandleEdit::LastWordOf(Command::Verb {
+            edit: HandleEdit::LastWordOf(Command::LabCommand {
                 verb: "token".into(),
                 who: ActorSelector::Actor(server),
                 words,

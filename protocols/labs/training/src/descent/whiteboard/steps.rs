@@ -74,7 +74,7 @@ fn worker_lane(
 
 /// The factor by which the latest `slow` command before `at` stretches a worker's computation.
 fn slowdown(past: &TraceSoFar<'_>, worker: ActorId, at: Time) -> u64 {
-    let commands = &past.trace().story.marks;
+    let commands = &past.trace().timeline.marks;
     let count = commands.partition_point(|mark| mark.event < past.next_event_id() && mark.at <= at);
     let recent = commands[..count].iter().rev().take(MAX_SEARCHED_COMMANDS);
 

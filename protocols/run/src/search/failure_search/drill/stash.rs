@@ -80,7 +80,7 @@ impl Stash {
 
     /// Stashes some of the messages that the latest event sent.
     pub fn collect(&mut self, execution: &mut RunExecution) {
-        let arrows = &execution.trace().story.arrows;
+        let arrows = &execution.trace().timeline.arrows;
         let first = std::mem::replace(&mut self.examined_messages, arrows.len());
         if !self.is_enabled || !self.is_collecting {
             return;
@@ -160,7 +160,7 @@ impl Stash {
 pub(super) fn deliver_all(execution: &RunExecution) -> Vec<Command> {
     let mut counts = SortedMap::<Channel, u32>::new();
     let mut commands = Vec::new();
-    for arrow in execution.trace().story.arrows.iter() {
+    for arrow in execution.trace().timeline.arrows.iter() {
         if arrow.end == MessageOutcome::InFlight && arrow.to.is_node() {
             let count = counts.entry(channel_of(&arrow)).or_default();
             *count += 1;
@@ -177,7 +177,8 @@ pub(super) fn deliver_all(execution: &RunExecution) -> Vec<Command> {
 pub(super) fn reverse(execution: &RunExecution, from: ActorId, to: ActorId) -> Vec<Command> {
     let is_on_link = |it: &MessageArrow| it.end == MessageOutcome::InFlight && (it.from, it.to) == (from, to);
     let count =
-        execution.trace().story.arrows.iter().filter(is_on_link).take(MAX_REVERSED_MESSAGES).count() as u32;
+        execution.trace().timeline.arrows.iter().filter(is_on_link).take(MAX_REVERSED_MESSAGES).count()
+            as u32;
     let delay = |number| Command::Delay {
         which: MessageSelector { kind: None, ..selector(execution, (from, to, 0), number) },
         by: Span::millis(u64::from(2 + count - number)),
@@ -196,7 +197,7 @@ fn selector(execution: &RunExecution, (from, to, kind): Channel, number: u32) ->
     MessageSelector {
         from: Some(ActorSelector::Actor(from)),
         to: Some(ActorSelector::Actor(to)),
-        kind: execution.trace().story.kinds.get(usize::from(kind)).map(|name| (*name).into()),
+        kind: execution.trace().timeline.kinds.get(usize::from(kind)).map(|name| (*name).into()),
         number,
     }
 }

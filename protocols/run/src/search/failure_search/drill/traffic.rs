@@ -26,7 +26,7 @@ pub(super) struct Burst {
 impl Burst {
     /// Returns the commands to issue at `at`, or `None` if the burst is over.
     pub fn next(&mut self, execution: &RunExecution, at: Time, rng: &mut KeyedRng) -> Option<Vec<Command>> {
-        if self.requests == 0 || execution.trace().story.operations.len() >= MAX_REQUESTS {
+        if self.requests == 0 || execution.trace().timeline.operations.len() >= MAX_REQUESTS {
             return None;
         }
         rng.shuffle(&mut self.clients);
@@ -56,7 +56,7 @@ pub(super) fn clients(run: &Run) -> Vec<ActorId> {
 
 /// The clients that have sent an admin request.
 pub(super) fn administrators(execution: &RunExecution) -> Vec<ActorId> {
-    let operations = &execution.trace().story.operations;
+    let operations = &execution.trace().timeline.operations;
     let is_administrator = |client: &ActorId| {
         operations.iter().any(|operation| {
             operation.client == *client && crate::format::history::is_administrative(operation)
@@ -67,7 +67,7 @@ pub(super) fn administrators(execution: &RunExecution) -> Vec<ActorId> {
 
 /// Makes every client read a recently used key, or send its next request if the workload has no plain read.
 pub(super) fn probe(execution: &RunExecution, has_reads: bool, rng: &mut KeyedRng) -> Vec<Command> {
-    let (run, operations) = (execution.run(), &execution.trace().story.operations);
+    let (run, operations) = (execution.run(), &execution.trace().timeline.operations);
     let request = |client| {
         let age = rng.log_uniform(1, operations.len().max(1) as u64) as usize;
         let recent = operations.iter().nth_back(age - 1)?;
@@ -75,7 +75,7 @@ pub(super) fn probe(execution: &RunExecution, has_reads: bool, rng: &mut KeyedRn
         let is_list = !key.is_empty() && matches!(recent.function, "get" | "append");
         let words = Vec::from_iter((!key.is_empty()).then(|| key.clone()));
         let verb = if is_list { "get" } else { "read" };
-        let read = Command::Verb { verb: verb.into(), who: ActorSelector::Actor(client), words };
+        let read = Command::LabCommand { verb: verb.into(), who: ActorSelector::Actor(client), words };
         let can_read = (has_reads || is_list)
             && !crate::format::history::is_administrative(recent)
             && run.lab().check(&read, &run.parameters).is_ok();
@@ -98,7 +98,7 @@ pub(super) fn awaited_nodes(execution: &RunExecution) -> Vec<ActorId> {
 }
 
 fn contacts_of(execution: &RunExecution, clients: Vec<ActorId>) -> Vec<ActorId> {
-    let arrows = &execution.trace().story.arrows;
+    let arrows = &execution.trace().timeline.arrows;
     let requests =
         clients.into_iter().filter_map(|client| arrows.iter().rev().find(|arrow| arrow.from == client));
     let mut nodes = Vec::new();
@@ -120,7 +120,7 @@ pub(super) fn is_any_client_waiting(execution: &RunExecution) -> bool {
 }
 
 fn waiting_since(execution: &RunExecution, client: ActorId) -> Option<Time> {
-    let latest = execution.trace().story.operations.iter().rfind(|it| it.client == client)?;
+    let latest = execution.trace().timeline.operations.iter().rfind(|it| it.client == client)?;
     latest.completed.is_none().then_some(latest.invoked)
 }
 

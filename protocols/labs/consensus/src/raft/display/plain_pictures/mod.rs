@@ -30,7 +30,7 @@ pub(crate) fn draw(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>) -> W
 
 /// The last `count` commands that have run by the moment being displayed, newest first.
 fn recent_commands<'a>(past: &TraceSoFar<'a>, count: usize) -> impl Iterator<Item = &'a ExecutedCommand> {
-    let commands = &past.trace().story.marks;
+    let commands = &past.trace().timeline.marks;
     let end = commands.partition_point(|command| command.event < past.next_event_id());
     commands[..end].iter().rev().take(count)
 }

@@ -167,7 +167,7 @@ impl<'a> History<'a> {
     /// The value in the client's request for which a leader created the entry.
     fn written_value(&self, id: EntryId) -> Option<String> {
         let message = self.past.message(self.past.message_handled_in(self.creation(id)?)?)?;
-        let requests = &self.past.trace().story.operations;
+        let requests = &self.past.trace().timeline.operations;
         let earlier = &requests[..requests.partition_point(|request| request.invoked_by <= message.sent_by)];
         let mut recent = earlier.iter().rev().take(MAX_REQUESTS_SCANNED);
         let request = recent.find(|request| request.client == message.from)?;

@@ -12,12 +12,12 @@ pub(super) fn latest_partition(
     cluster: &Cluster<'_, DynamoLab>,
     past: &TraceSoFar<'_>,
 ) -> Option<[Vec<ActorId>; 2]> {
-    let commands = &past.trace().story.marks;
+    let commands = &past.trace().timeline.marks;
     let so_far = &commands[..commands.partition_point(|command| command.event < past.next_event_id())];
     let mut recent = so_far.iter().rev().take(TraceSoFar::MAX_TRACE_RECORDS_PER_LOOKUP);
     let latest =
         recent.find(|command| !command.nothing_to_do && matches!(&*command.word, "cut" | "mend" | "heal"))?;
-    let Command::Cut { groups, span } = latest.command()? else { return None };
+    let Command::Partition { groups, span } = latest.command()? else { return None };
     if span.is_some_and(|span| latest.at + span <= past.now()) {
         return None;
     }

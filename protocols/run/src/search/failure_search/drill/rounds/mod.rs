@@ -164,11 +164,11 @@ impl Rounds {
             Outage::Pause => (Command::Pause { who: who.clone(), span: None }, Command::Resume(who)),
             _ if others.is_empty() => return ending,
             Outage::Partition => {
-                (Command::Cut { groups: vec![vec![who], others], span: None }, Command::Mend(None))
+                (Command::Partition { groups: vec![vec![who], others], span: None }, Command::Reconnect(None))
             }
             Outage::OneWay => {
                 let (from, to) = if self.rng.one_in(2) { (vec![who], others) } else { (others, vec![who]) };
-                (Command::CutOneWay { from, to, span: None }, Command::Mend(None))
+                (Command::PartitionOneWay { from, to, span: None }, Command::Reconnect(None))
             }
             Outage::HeldLink => {
                 if self.classes.contains(&FaultClass::Reordering) && self.rng.one_in(2) {
@@ -213,7 +213,7 @@ impl Rounds {
 
     /// Heals the cluster, leaves it alone until it must have converged, and then reads before and after old messages arrive.
     pub fn audit(&mut self, execution: &RunExecution) -> Vec<Step> {
-        let requests = execution.trace().story.operations.len();
+        let requests = execution.trace().timeline.operations.len();
         let backlog = requests - std::mem::replace(&mut self.audited_requests, requests);
         let quiet = scenario::recovery_time(execution.run()) + GRACE_PER_REQUEST * backlog as u64;
         let pause = self.response_time();

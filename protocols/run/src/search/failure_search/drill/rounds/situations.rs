@@ -277,7 +277,7 @@ impl Rounds {
 
 /// The latest messages between two nodes, with their indices in the trace.
 fn recent_messages(execution: &RunExecution) -> impl Iterator<Item = (usize, MessageArrow)> {
-    let arrows = &execution.trace().story.arrows;
+    let arrows = &execution.trace().timeline.arrows;
     let first = arrows.len().saturating_sub(RECENT_MESSAGES);
     let is_between_nodes =
         |arrow: &MessageArrow| arrow.from.is_node() && arrow.to.is_node() && arrow.from != arrow.to;
