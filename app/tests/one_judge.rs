@@ -81,7 +81,7 @@ fn agreed_mark(text: &str, program: &str, case: &str) -> Mark {
 
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(Assignment::parse("task.md", &assignment.text).unwrap());
-    state.apply_action(Action::Open(None));
+    state.apply_action(Action::Close);
     state.apply_action(Action::Edit(RunEdit::Code(program.to_owned())));
     state.pause_playback();
     test_in_window(&mut state);
@@ -133,7 +133,7 @@ fn a_missed_goal_is_explained_like_an_unmet_requirement() {
     let repair = repairs::repairs(repairs::WRONG).find(|repair| repair.name == "gives-up-at-once").unwrap();
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(repair.assignment());
-    state.apply_action(Action::Open(None));
+    state.apply_action(Action::Close);
     state.apply_action(Action::Edit(RunEdit::Code(repair.program())));
     state.pause_playback();
     test_in_window(&mut state);

@@ -1,6 +1,7 @@
 //! The UI commands that buttons, menus, keyboard shortcuts and the command palette invoke. Each command's label, tooltip
 //! and icon are defined here once.
 
+use crate::LineMotion;
 use crate::icon::Icon;
 
 /// The heading under which the palette and the shortcuts page list a command.
@@ -14,6 +15,8 @@ pub enum CommandCategory {
     RunActions,
     /// Commands that open pages and panels or change the app's appearance.
     Window,
+    /// Commands that open the debugger or step through a program.
+    Debugging,
 }
 
 impl CommandCategory {
@@ -23,6 +26,7 @@ impl CommandCategory {
         CommandCategory::Faults,
         CommandCategory::RunActions,
         CommandCategory::Window,
+        CommandCategory::Debugging,
     ];
 
     /// Returns the heading under which this category's commands are listed.
@@ -32,6 +36,7 @@ impl CommandCategory {
             CommandCategory::Faults => "Faults",
             CommandCategory::RunActions => "Run",
             CommandCategory::Window => "Window",
+            CommandCategory::Debugging => "Debugging",
         }
     }
 }
@@ -139,12 +144,36 @@ commands! {
     ShowWelcomeScreen: "first", "Welcome screen", "Return to the welcome screen", Window, None;
     ShowRhaiReference: "reference", "Language reference: Python and Rhai",
         "Open the reference for the programming languages in which you write your own protocol", Window, None;
+
+    ToggleDebugger: "toggle_debugger", "Debugger", "Open or close the debugger, which shows every value, its history and the lines that ran", Debugging, None;
+    DebugFailure: "debug_failure", "Debug the failure", "Open the debugger at the moment of the failure", Debugging, None;
+    NewWatch: "new_watch", "Watch an expression", "Show an expression's value on each node, and when it changed", Debugging, None;
+    ShowOutput: "show_output", "Printed output", "Show what the program has printed, and its errors", Debugging, None;
+    StepInto: "step_into", "Step into", "Go to the next line, entering a call", Debugging, None;
+    StepOut: "step_out", "Step out", "Go to the line after the current call", Debugging, None;
+    StepBackInto: "step_back_into", "Step back into", "Go to the previous line, entering a call", Debugging, None;
+    StepBackOut: "step_back_out", "Step back out", "Go back to the line that made the current call", Debugging, None;
+    StepBackOver: "step_back_over", "Step back a line", "Go to the previous line, without entering calls", Debugging, None;
+    StepOver: "step_over", "Step over", "Go to the next line, without entering calls", Debugging, None;
 }
 
 impl MenuCommand {
     /// Looks up a command by its ID.
     pub fn from_id(id: &str) -> Option<MenuCommand> {
         MenuCommand::ALL.iter().copied().find(|command| command.entry().id == id)
+    }
+
+    /// How the command moves through a program's lines, if it is one of the debugger's steps.
+    pub const fn line_motion(self) -> Option<LineMotion> {
+        match self {
+            Self::StepInto => Some(LineMotion::Into),
+            Self::StepOut => Some(LineMotion::Out),
+            Self::StepBackInto => Some(LineMotion::BackInto),
+            Self::StepBackOut => Some(LineMotion::BackOut),
+            Self::StepBackOver => Some(LineMotion::Back),
+            Self::StepOver => Some(LineMotion::Over),
+            _ => None,
+        }
     }
 
     /// Whether the command is a fault that needs a selected node or client.

@@ -3,7 +3,7 @@
 use lessons::history_editor::{Edit, Model};
 
 /// An action on the history editor that is shown, on its page or in a lesson.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum HistoryEditorAction {
     Edit(Edit),
     /// Shows an edit of the history as it was when the drag began.

@@ -1,4 +1,4 @@
-//! The window's layouts, pages and tabs.
+//! The window's layouts and tabs.
 
 /// The window's overall layout. The user can switch it in the app, and a link to a run can specify it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -10,37 +10,6 @@ pub enum WindowLayoutMode {
     Embedded,
     /// For presenting: large, uncluttered and controlled from the keyboard.
     Presentation,
-}
-
-/// A page of the app, such as the glossary, that covers or replaces the main view of the run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum AppPage {
-    /// The home page, which shows the core course, and links to the open run and to the other pages.
-    Home,
-    /// The list of labs.
-    Labs,
-    /// The list of lessons.
-    Lessons,
-    /// The page that lists the violations that the learner has caused, each with a link that replays it. The UI calls it the
-    /// field guide.
-    UserViolationList,
-    /// Preferences and keyboard shortcuts.
-    Settings,
-    /// The glossary.
-    Glossary,
-    /// Charts computed from many runs: reproductions of figures from publications about the lab's protocol, and charts that the
-    /// user defines.
-    Figures,
-    /// The map of consistency models.
-    ConsistencyModels,
-    /// The gallery of well-known failures.
-    FailureGallery,
-    /// The form for creating an assignment.
-    CreateAssignment,
-    /// The open assignment's instructions.
-    AssignmentInstructions,
-    /// The form for submitting the open assignment.
-    SubmitAssignment,
 }
 
 /// A tab of the desktop's side panel or of the phone's bottom sheet.

@@ -7,9 +7,8 @@ use run::search::order_check::Path;
 
 pub const TITLE: &str = "Check every order";
 pub const TOOLTIP: &str = "Try every order in which a few requests' messages could arrive";
-/// The text that opens the panel, for the menu and the palette.
-pub const ADDRESS: &str = "#every-order";
 
+#[derive(Clone, Debug, PartialEq)]
 pub enum OrderAction {
     OpenPanel,
     ClosePanel,
@@ -25,10 +24,4 @@ pub enum OrderAction {
     },
     /// Returns to where the guided check began.
     Rewind,
-}
-
-impl From<OrderAction> for super::InternalAction {
-    fn from(action: OrderAction) -> Self {
-        Self::Orders(Box::new(action))
-    }
 }

@@ -3,8 +3,7 @@
 //! Single letters are shortcuts unless the learner has disabled them. `J`, `K` and `L` control playback, as in a video editor.
 //! `C` and `K` are both taken, so the clock fault is on `T`.
 
-use actions::command::MenuCommand;
-use actions::{DebugCommand, LineMotion};
+use actions::command::{CommandCategory, MenuCommand};
 use eframe::egui::{Context, Event, Key, KeyboardShortcut, ModifierNames, Modifiers, os::OperatingSystem};
 use run::sorting::SharedSort;
 
@@ -67,19 +66,16 @@ const SHORTCUTS: &[(MenuCommand, KeyboardShortcut)] = &[
     (MenuCommand::ShowPreferences, ctrl_or_cmd(Key::Comma)),
     (MenuCommand::ShowPreferences, shift(Key::Questionmark)),
     (MenuCommand::ShowPreferences, plain(Key::Questionmark)),
-];
-
-/// A shortcut also matches with further modifiers, so those that have one come first.
-pub const DEBUG_SHORTCUTS: &[(DebugCommand, KeyboardShortcut)] = &[
-    (DebugCommand::Toggle, shift(Key::D)),
-    (DebugCommand::GoToFailure, shift(Key::F)),
-    (DebugCommand::NewWatch, shift(Key::W)),
-    (DebugCommand::Step(LineMotion::Into), shift(Key::ArrowDown)),
-    (DebugCommand::Step(LineMotion::Out), shift(Key::ArrowUp)),
-    (DebugCommand::Step(LineMotion::Back), plain(Key::ArrowUp)),
-    (DebugCommand::Step(LineMotion::Back), shift(Key::F10)),
-    (DebugCommand::Step(LineMotion::Over), plain(Key::ArrowDown)),
-    (DebugCommand::Step(LineMotion::Over), plain(Key::F10)),
+    // A shortcut also matches with further modifiers, so the debugger lists those that have one first.
+    (MenuCommand::ToggleDebugger, shift(Key::D)),
+    (MenuCommand::DebugFailure, shift(Key::F)),
+    (MenuCommand::NewWatch, shift(Key::W)),
+    (MenuCommand::StepInto, shift(Key::ArrowDown)),
+    (MenuCommand::StepOut, shift(Key::ArrowUp)),
+    (MenuCommand::StepBackOver, plain(Key::ArrowUp)),
+    (MenuCommand::StepBackOver, shift(Key::F10)),
+    (MenuCommand::StepOver, plain(Key::ArrowDown)),
+    (MenuCommand::StepOver, plain(Key::F10)),
 ];
 
 /// The shortcuts of `command`, starting with the one that is displayed.
@@ -87,15 +83,14 @@ pub fn shortcuts(command: MenuCommand) -> impl Iterator<Item = KeyboardShortcut>
     SHORTCUTS.iter().filter(move |(owner, _)| *owner == command).map(|(_, shortcut)| *shortcut)
 }
 
+/// The debugger's shortcuts. [`take_pressed_shortcuts`] leaves them alone, because they apply under other conditions.
+pub fn debugger_shortcuts() -> impl Iterator<Item = (MenuCommand, KeyboardShortcut)> {
+    SHORTCUTS.iter().copied().filter(|(command, _)| command.entry().topic == CommandCategory::Debugging)
+}
+
 /// The displayed shortcut, such as `Ctrl+P` or `X`. Empty if the command has none.
 pub fn shortcut_label(context: &Context, command: MenuCommand) -> String {
     shortcuts(command).next().map_or_else(String::new, |shortcut| format_shortcut(context, &shortcut))
-}
-
-/// Like [`shortcut_label`], for a command of the debugger.
-pub fn debug_shortcut_label(context: &Context, command: DebugCommand) -> String {
-    let first = DEBUG_SHORTCUTS.iter().find(|(owner, _)| *owner == command);
-    first.map_or_else(String::new, |(_, shortcut)| format_shortcut(context, shortcut))
 }
 
 /// Names the key combinations in prose as the user's keyboard does: on a Mac, “Ctrl+K” becomes “Cmd+K” and “Alt” becomes “Option”.
@@ -169,6 +164,7 @@ pub fn take_pressed_shortcuts(context: &Context, letter_shortcuts_enabled: bool)
     let focused = context.memory(|memory| memory.focused().is_some());
     let mut found = Vec::new();
     let mut all = SHORTCUTS.to_vec();
+    all.retain(|(command, _)| command.entry().topic != CommandCategory::Debugging);
     // Match shortcuts with more modifiers first, so that Ctrl+Shift+Z is not mistaken for Ctrl+Z.
     all.order_by(|(_, key)| std::cmp::Reverse(modifier_count(key)));
     let mut typed = Vec::new();

@@ -1,7 +1,8 @@
 //! Passes each action to the part of the state that carries it out.
 
+use super::links::problem_address::ProblemAddress;
 use super::{AppShellRequest, State};
-use actions::{Action, InternalAction};
+use actions::Action;
 
 impl State {
     /// Updates the state in response to a user action, then refreshes the highlighting.
@@ -20,44 +21,6 @@ impl State {
         self.update_highlight();
     }
 
-    /// Carries out the actions that panels have queued. Returns whether there were any.
-    pub fn apply_queued_actions(&mut self) -> bool {
-        let actions = self.queued_actions.take();
-        if actions.is_empty() {
-            return false;
-        }
-        for action in actions {
-            match action {
-                InternalAction::Debug(action) => run::on_demand::call(|| self.apply_debug_action(action)),
-                InternalAction::Drag(drag) => run::on_demand::call(|| self.drag_handle(drag)),
-                InternalAction::HistoryEditor(action) => {
-                    run::on_demand::call(|| self.apply_history_editor_action(action));
-                }
-                InternalAction::Orders(action) => run::on_demand::call(|| self.apply_order_action(*action)),
-                InternalAction::Study(action) => self.apply_study_action(action),
-                InternalAction::Test(action) => run::on_demand::call(|| self.apply_test_action(action)),
-                InternalAction::Work(action) => run::on_demand::call(|| self.apply_work_action(action)),
-                InternalAction::OpenShrunkRun => self.open_shrunk_run(),
-                InternalAction::OpenScene => self.open_scene(),
-                InternalAction::OpenBoard => self.open_board(),
-                InternalAction::OpenWorkbench => {
-                    self.close_order_panel();
-                    self.open_workbench();
-                }
-                InternalAction::PressControl(actions) => {
-                    run::on_demand::call(|| self.press_control(&actions))
-                }
-                InternalAction::ExplainControl(reason) => self.toasts.show_message(reason),
-                InternalAction::NextHint => self.give_next_hint(),
-                InternalAction::OpenRerun(moment) => self.open_rerun_of_story(moment),
-            }
-        }
-        self.recovery_link_refresh_timer.force_refresh_next_frame();
-        self.save_own_setup();
-        self.update_highlight();
-        true
-    }
-
     fn dispatch_action(&mut self, action: Action) {
         match action {
             Action::Select(selection) => self.select(selection),
@@ -72,7 +35,15 @@ impl State {
             Action::OpenWhy(event) => self.show_event_causes(event),
             Action::RunUntil(text) => self.run_until(&text),
             Action::Menu(key) => self.run_ui_command(key),
-            Action::Open(page) => self.open_page(page),
+            Action::Navigate(page) => self.show_page(page),
+            Action::Open(overlay) => self.open_overlay(overlay),
+            Action::Close => self.close_topmost(),
+            Action::OpenScene => self.open_scene(),
+            Action::OpenBoard => self.open_board(),
+            Action::OpenWorkbench => {
+                self.close_order_panel();
+                self.open_workbench();
+            }
             Action::ShowTab(tab) => self.show_tab(tab),
             Action::ShowView(title) => {
                 self.leave_scene();
@@ -89,11 +60,37 @@ impl State {
                 }
                 None => self.toasts.show_message(format!("There is no lab called “{id}”")),
             },
-            Action::OpenText(text) => {
-                if let Err(error) = self.open_link_or_run_text(&text) {
-                    self.toasts.show_message(error);
-                }
+            Action::OpenRun(run) => self.open_run_at_start(*run),
+            Action::OpenText(text) => self.report_error(|state| state.open_link_or_run_text(&text)),
+            Action::OpenProblem(_)
+            | Action::OpenStage(_)
+            | Action::OpenBuiltInProgram(_)
+            | Action::OpenHistoryEditor
+                if !crate::downloads::are_downloaded_texts_ready() =>
+            {
+                self.defer_until_downloaded(action)
             }
+            Action::OpenProblem(id) => self.open_problem(&ProblemAddress::BuiltIn(id.to_owned())),
+            Action::OpenStage(id) => self.open_problem(&ProblemAddress::Stage(id.to_owned())),
+            Action::OpenBuiltInProgram(id) => self.open_built_in_program(id),
+            Action::OpenHistoryEditor => {
+                self.report_error(|state| run::on_demand::call(|| state.show_history_editor(None, None)))
+            }
+            Action::Study(action) => self.apply_study_action(action),
+            Action::Problem(action) => self.apply_problem_action(action),
+            Action::NextHint => self.give_next_hint(),
+            Action::OpenRerun(moment) => self.open_rerun_of_story(moment),
+            Action::OpenShrunkRun => self.open_shrunk_run(),
+            // The web app downloads the code of these parts after its first screen.
+            Action::Debug(action) => run::on_demand::call(|| self.apply_debug_action(action)),
+            Action::Drag(drag) => run::on_demand::call(|| self.drag_handle(drag)),
+            Action::HistoryEditor(action) => {
+                run::on_demand::call(|| self.apply_history_editor_action(action))
+            }
+            Action::Orders(action) => run::on_demand::call(|| self.apply_order_action(*action)),
+            Action::PressControl(actions) => run::on_demand::call(|| self.press_control(&actions)),
+            Action::Test(action) => run::on_demand::call(|| self.apply_test_action(action)),
+            Action::Work(action) => run::on_demand::call(|| self.apply_work_action(action)),
             Action::Edit(edit) => self.apply_run_edit(edit),
             Action::Lesson(lesson) => self.apply_lesson_action(lesson),
             Action::Figures(action) => {
@@ -125,6 +122,17 @@ impl State {
                 self.requests.push(AppShellRequest::HandIn { name, link });
             }
             Action::Backup(action) => self.apply_backup_action(action),
+        }
+    }
+
+    fn open_problem(&mut self, address: &ProblemAddress) {
+        self.report_error(|state| run::on_demand::call(|| state.open_problem_address(address)));
+    }
+
+    /// Makes a change that may fail, and shows its error as a toast.
+    fn report_error(&mut self, change: impl FnOnce(&mut Self) -> Result<(), String>) {
+        if let Err(error) = change(self) {
+            self.toasts.show_message(error);
         }
     }
 

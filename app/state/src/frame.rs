@@ -1,6 +1,6 @@
 //! One frame of the app: advances playback, and then every task that works a little in each frame.
 
-use actions::AppPage;
+use actions::Overlay;
 use actions::within::Within;
 use run::PlaybackProgress;
 use sim::{RunPosition, Time};
@@ -17,8 +17,6 @@ const MAX_FRAME_SECONDS: f64 = 0.1;
 impl State {
     /// Advances the state by a frame that took `frame_seconds`. Returns whether another frame is needed immediately.
     pub fn tick(&mut self, frame_seconds: f64) -> bool {
-        // A program that shows our panels in its own window does not know about the queue.
-        self.apply_queued_actions();
         self.end_released_gesture();
         self.poll_deferred_action();
         self.tell_lesson_of_linked_program();
@@ -80,7 +78,7 @@ impl State {
         busy |= self.continue_summarizing_run();
         if let Some(history) = &mut self.history {
             busy |= history.advance_frame(frame_seconds, self.pace.factor);
-        } else if self.overlay == Some(AppPage::ConsistencyModels) && self.seek_progress.is_none() {
+        } else if self.overlay == Some(Overlay::ConsistencyModels) && self.seek_progress.is_none() {
             busy |= self.models.poll_consistency_check(&self.playback);
         }
         self.start_lesson_violation_search();
@@ -93,7 +91,7 @@ impl State {
         busy |= self.poll_alternative_runs();
         busy |= self.poll_debugger();
         busy |= self.poll_order_check();
-        let shows_figures = self.overlay == Some(AppPage::Figures);
+        let shows_figures = self.overlay == Some(Overlay::Figures);
         busy |= self.figures.poll_computations(shows_figures) && shows_figures;
         busy
     }

@@ -52,7 +52,8 @@ pub mod toast;
 mod ui_commands;
 pub mod workbench;
 
-use actions::{ActionQueue, AppPage, ExportRequest, Selection, SidePanelTab, WindowLayoutMode};
+use actions::Page;
+use actions::{ExportRequest, Overlay, Selection, SidePanelTab, WindowLayoutMode};
 use run::Playback;
 use sim::{Command, EventId, Lab};
 
@@ -130,13 +131,11 @@ pub struct State {
     alternative_runs: AlternativeRunsState,
     pub debugger: debugger::Debugger,
     /// The home page, or the list of lessons, labs or failures, that is shown in place of the run, if any.
-    pub page: Option<AppPage>,
-    /// The page that an address has opened. While `home` is set, it says which page or section is meant.
-    linked_page: Option<pages::address::Page>,
+    pub page: Option<Page>,
     history_editor_page: history_editor::HistoryEditorPage,
     /// The page, such as the glossary or the preferences, that is open on top of the run or the home page. `None` if there is no
     /// such page.
-    pub overlay: Option<AppPage>,
+    pub overlay: Option<Overlay>,
     /// The open lesson.
     pub lesson: Option<ActiveLesson>,
     /// The data that persists between visits.
@@ -185,7 +184,6 @@ pub struct State {
     pub seek_progress: Option<f32>,
     /// Requests that the UI layer has yet to carry out, such as copying to the clipboard, oldest first.
     pub requests: Vec<AppShellRequest>,
-    pub queued_actions: ActionQueue,
     /// Whether the window is wide enough for the program editor to be open by default.
     pub wide: bool,
     /// Whether the window is so small that its panels are the tabs of one sheet.
@@ -224,7 +222,6 @@ impl State {
             alternative_runs: AlternativeRunsState::default(),
             debugger: debugger::Debugger::default(),
             page: None,
-            linked_page: None,
             history_editor_page: history_editor::HistoryEditorPage::default(),
             overlay: None,
             lesson: None,
@@ -251,7 +248,6 @@ impl State {
             toasts: ToastQueue::default(),
             seek_progress: None,
             requests: vec![AppShellRequest::ApplyPreferences],
-            queued_actions: ActionQueue::default(),
             wide: false,
             has_sheet: false,
             is_dark: true,
@@ -271,7 +267,7 @@ impl State {
 
     /// The title of the page or the window: the lesson or lab that is shown, then the app's name.
     pub fn window_title(&self) -> String {
-        if let Some(page) = self.shown_page().filter(|page| *page != pages::address::Page::Home) {
+        if let Some(page) = self.shown_page().filter(|page| *page != Page::Home) {
             return [page.title(), " · Potholes"].concat();
         }
         let subject = match &self.lesson {

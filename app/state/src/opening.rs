@@ -1,8 +1,8 @@
 //! Opens a lab, a link or a file in place of the current run.
 
-use actions::orders::{self, OrderAction};
-use actions::{DebugAction, DebugCommandInfo, Selection, SidePanelTab};
+use actions::{Selection, SidePanelTab};
 use lessons::CourseFileKind;
+use run::ParsedRun;
 use run::format::pasted_link::ExtractLinkError;
 use run::{Playback, Run};
 use sim::{Lab, RunPosition, Time};
@@ -50,6 +50,27 @@ impl State {
         self.pace.motion = PlaybackDirection::Forwards;
     }
 
+    /// Starts a run of the lab `id` on its built-in program, which has the lab's potholes.
+    pub(super) fn open_built_in_program(&mut self, id: &str) {
+        let Some(lab) = catalog::lab(id) else { return };
+        let mut run = Run::new(lab);
+        // Only `yours` has a choice of language. A textbook algorithm is always in Python.
+        _ = run.parameters.set("language", "python");
+        self.open_run_at_start(run);
+    }
+
+    /// Opens `run` at its start.
+    pub(super) fn open_run_at_start(&mut self, run: Run) {
+        self.open_parsed_run(ParsedRun { run, shown: sim::RunPosition::START, digest: None, warning: None });
+    }
+
+    fn open_parsed_run(&mut self, opened: ParsedRun) {
+        self.show_opened_run(opened);
+        if self.runs_other_program() {
+            self.mark_work_as_linked();
+        }
+    }
+
     /// Opens a link or the text of a run.
     ///
     /// # Errors
@@ -63,14 +84,6 @@ impl State {
         if super::history_editor::address::leads_to_editor(text) {
             return self.open_history_link(text);
         }
-        if text == orders::ADDRESS {
-            self.queued_actions.push(OrderAction::OpenPanel);
-            return Ok(());
-        }
-        if let Some(info) = DebugCommandInfo::from_address(text) {
-            self.queued_actions.push(DebugAction::Run(info.command));
-            return Ok(());
-        }
         let link = if run::format::text_format::has_run_header(text) || ProblemAddress::parse(text).is_some()
         {
             Err(ExtractLinkError::NoLinkFound)
@@ -82,13 +95,10 @@ impl State {
             Err(ExtractLinkError::NoLinkFound)
                 if run::format::text_format::has_run_header(text) || text.starts_with("potholes ") =>
             {
-                self.show_opened_run(
+                self.open_parsed_run(
                     Run::parse_checking_truncation(text, catalog::labs())
                         .map_err(|error| error.to_string())?,
                 );
-                if self.runs_other_program() {
-                    self.mark_work_as_linked();
-                }
                 return Ok(());
             }
             // A link may consist of options alone, such as `#present`.

@@ -1,6 +1,6 @@
 //! Checks every order of moves, a slice in each frame, and opens the runs that the check finds.
 
-use actions::orders::OrderAction;
+use actions::OrderAction;
 use actions::{Selection, SidePanelTab};
 use run::search::every_order::{self, Counts};
 use run::search::order_check::{OrderSearch, Path, Position};

@@ -21,10 +21,9 @@ pub use self::index::MAX_SEARCH_RESULTS;
 pub use self::index::SearchIndex;
 use self::matcher::QueryMatcher;
 use super::State;
-use super::pages::address::Page;
 use super::problems::practice::{self, Problem};
+use actions::Action;
 use actions::command::MenuCommand;
-use actions::{Action, DebugCommandInfo, SidePanelTab};
 
 /// The category of a search result. Equally good results are listed in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,10 +32,13 @@ pub enum SearchEntryKind {
     TypedCommand,
     FailureGalleryEntry,
     AppCommand,
+    Page,
     Lab,
     Lesson,
-    /// A glossary term or one of a lab's guarantees.
+    /// A practice problem, or a stage of the project.
+    Problem,
     GlossaryTerm,
+    Guarantee,
     SelectActor,
     Fault,
     Pothole,
@@ -52,7 +54,10 @@ impl SearchEntryKind {
             SearchEntryKind::FailureGalleryEntry => "Failure",
             SearchEntryKind::Lab => "Lab",
             SearchEntryKind::Lesson => "Lesson",
+            SearchEntryKind::Page => "Page",
+            SearchEntryKind::Problem => "Problem",
             SearchEntryKind::GlossaryTerm => "Glossary",
+            SearchEntryKind::Guarantee => "Guarantee",
             SearchEntryKind::SelectActor => "Select",
             SearchEntryKind::Fault => "Fault",
             SearchEntryKind::Pothole => "Pothole",
@@ -108,43 +113,10 @@ impl SearchEntry {
         }
     }
 
-    /// The debugger's command that the entry runs, if any.
-    pub fn debug_command(&self) -> Option<&'static DebugCommandInfo> {
-        match self.actions_when_chosen() {
-            [Action::OpenText(address)] => DebugCommandInfo::from_address(address),
-            _ => None,
-        }
-    }
-
     /// The practice problem that the entry opens, if any.
     fn problem(&self) -> Option<&'static Problem> {
-        let (SearchEntryKind::Lesson, [Action::OpenText(_)]) = (self.kind, self.actions_when_chosen()) else {
-            return None;
-        };
-        practice::problems().iter().find(|problem| problem.assignment.title == self.label)
-    }
-
-    fn is_page(&self) -> bool {
-        self.kind == SearchEntryKind::AppCommand
-            && matches!(self.actions_when_chosen(), [Action::OpenText(link)] if Page::from_link(link).is_some())
-    }
-
-    fn is_guarantee(&self) -> bool {
-        self.kind == SearchEntryKind::GlossaryTerm
-            && self.actions_when_chosen().contains(&Action::ShowTab(SidePanelTab::Verdict))
-    }
-
-    /// The category that is shown beside the entry in search results, such as "Lesson" or "Guarantee".
-    pub fn category_label(&self) -> &'static str {
-        match self.kind {
-            _ if self.is_guarantee() => "Guarantee",
-            _ if self.is_page() => "Page",
-            // The released kinds have no variant for a practice problem, which ranks like a lesson but opens as a link.
-            SearchEntryKind::Lesson if matches!(self.actions_when_chosen()[..], [Action::OpenText(_)]) => {
-                "Problem"
-            }
-            kind => kind.display_name(),
-        }
+        let [Action::OpenProblem(id)] = self.actions_when_chosen() else { return None };
+        practice::find(id)
     }
 }
 

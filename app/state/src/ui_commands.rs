@@ -1,7 +1,8 @@
 //! Carries out the window's commands, which come from keyboard shortcuts, buttons and the command palette.
 
+use actions::Page;
 use actions::command::{CommandCategory, MenuCommand};
-use actions::{AppPage, SidePanelTab, WindowLayoutMode};
+use actions::{Overlay, SidePanelTab, WindowLayoutMode};
 use sim::{EventId, RunPosition};
 
 use super::storage::saved_state::ThemeChoice;
@@ -20,6 +21,7 @@ impl State {
             CommandCategory::Faults => self.run_fault_command(ui_command),
             CommandCategory::RunActions => self.run_edit_command(ui_command),
             CommandCategory::Window => self.run_page_or_panel_command(ui_command),
+            CommandCategory::Debugging => run::on_demand::call(|| self.run_debug_command(ui_command)),
         }
     }
 
@@ -175,14 +177,14 @@ impl State {
     fn run_page_or_panel_command(&mut self, ui_command: MenuCommand) {
         match ui_command {
             MenuCommand::OpenCommandPalette => self.requests.push(AppShellRequest::OpenPalette),
-            MenuCommand::GoHome => self.open_page(Some(AppPage::Home)),
-            MenuCommand::BrowseLessons => self.open_page(Some(AppPage::Lessons)),
-            MenuCommand::BrowseLabs => self.open_page(Some(AppPage::Labs)),
-            MenuCommand::ShowCausedFailures => self.overlay = Some(AppPage::UserViolationList),
-            MenuCommand::ShowGlossary => self.overlay = Some(AppPage::Glossary),
-            MenuCommand::ShowPreferences => self.overlay = Some(AppPage::Settings),
-            MenuCommand::ShowFailureGallery => self.open_page(Some(AppPage::FailureGallery)),
-            MenuCommand::CreateAssignment => self.overlay = Some(AppPage::CreateAssignment),
+            MenuCommand::GoHome => self.show_page(Page::Home),
+            MenuCommand::BrowseLessons => self.show_page(Page::LESSONS),
+            MenuCommand::BrowseLabs => self.show_page(Page::Labs),
+            MenuCommand::ShowCausedFailures => self.overlay = Some(Overlay::UserViolationList),
+            MenuCommand::ShowGlossary => self.overlay = Some(Overlay::Glossary),
+            MenuCommand::ShowPreferences => self.overlay = Some(Overlay::Settings),
+            MenuCommand::ShowFailureGallery => self.show_page(Page::Failures),
+            MenuCommand::CreateAssignment => self.overlay = Some(Overlay::CreateAssignment),
             MenuCommand::StartPresentation if self.stage == WindowLayoutMode::Presentation => {
                 self.set_window_mode(WindowLayoutMode::AllPanels)
             }
@@ -190,8 +192,8 @@ impl State {
                 self.overlay = None;
                 self.set_window_mode(WindowLayoutMode::Presentation);
             }
-            MenuCommand::ShowConsistencyModels => self.overlay = Some(AppPage::ConsistencyModels),
-            MenuCommand::ShowFigures => self.overlay = Some(AppPage::Figures),
+            MenuCommand::ShowConsistencyModels => self.overlay = Some(Overlay::ConsistencyModels),
+            MenuCommand::ShowFigures => self.overlay = Some(Overlay::Figures),
             MenuCommand::NextLabView if self.is_debugging() => self.close_debugger(),
             MenuCommand::NextLabView if self.shown_scene().is_some() => self.open_workbench(),
             MenuCommand::NextLabView => self.show_next_view(),

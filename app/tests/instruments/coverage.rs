@@ -24,7 +24,7 @@ fn testing() -> State {
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(lessons::Assignment::parse("echo.md", TASK).unwrap());
     for action in [
-        Action::Open(None),
+        Action::Close,
         Action::Edit(RunEdit::Code(PROGRAM.to_owned())),
         Action::Seek(sim::RunPosition::end_of(sim::Time::millis(1_000))),
         Action::ShowTab(SidePanelTab::ViolationSearch),

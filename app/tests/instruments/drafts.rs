@@ -1,7 +1,7 @@
 //! What a student types in a challenge is never lost.
 
 use super::{DESK, harness};
-use actions::{Action, AppPage, LessonAction, SidePanelTab};
+use actions::{Action, LessonAction, Overlay, SidePanelTab};
 use eframe::egui::{Key, Modifiers};
 use egui_kittest::Harness;
 use egui_kittest::kittest::{NodeT, Queryable};
@@ -70,7 +70,7 @@ fn a_draft_survives_taking_back_another_lesson_and_a_reload() {
 
     let saved = SavedState::from_json(&window.state_mut().state_mut().to_saved_state().to_json()).unwrap();
     let mut window = harness(DESK, State::restore(saved));
-    apply(&mut window, Action::Open(None));
+    apply(&mut window, Action::Close);
     assert_eq!(editor(&window), UNFINISHED);
     window.get_by_label("Discard my changes").click_accesskit();
     window.run_steps(3);
@@ -114,7 +114,7 @@ fn a_stage_returns_to_its_starter_and_keeps_the_edited_program() {
                 assert_eq!((state.editor_text(), state.program_text()), (Some(&*starter), Some(&*starter)));
                 assert_eq!(state.earlier_drafts(), [&edited], "{way:?}");
             }
-            apply(&mut window, Action::Open(Some(AppPage::AssignmentInstructions)));
+            apply(&mut window, Action::Open(Overlay::AssignmentInstructions));
             assert!(is_run || window.query_by_label("Start again").is_none());
         }
     }

@@ -1,6 +1,6 @@
 //! The page of published figures.
 
-use actions::{Action, AppPage, FiguresAction};
+use actions::{Action, FiguresAction, Overlay};
 use eframe::egui::Theme;
 use run::{Playback, Run};
 use sim::{RunPosition, Time};
@@ -18,7 +18,7 @@ fn a_published_figure_matches_its_snapshot() {
     let mut state = State::new(Playback::new(run), saved);
     state.playback.jump_to(RunPosition::end_of(Time::millis(2_690)));
 
-    state.overlay = Some(AppPage::Figures);
+    state.overlay = Some(Overlay::Figures);
     state.apply_action(Action::Figures(FiguresAction::Compute(Some(4))));
     state.figures.finish_all_computations();
     snapshot("figures-published", PHONE, Theme::Light, state);

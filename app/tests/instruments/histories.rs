@@ -88,10 +88,7 @@ fn the_model_map_describes_the_history() {
     let mut window = harness(PHONE, opened());
     window.run();
     window.get_by_label("Play");
-    window
-        .state_mut()
-        .state_mut()
-        .apply_action(actions::Action::Open(Some(actions::AppPage::ConsistencyModels)));
+    window.state_mut().state_mut().apply_action(actions::Action::Open(actions::Overlay::ConsistencyModels));
     window.run_steps(3);
     window.run();
     window.get_all_by_label("Linearizability, violated").last().expect("it is listed").click();

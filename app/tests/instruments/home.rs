@@ -1,8 +1,9 @@
 //! The home page and search, used with a pointer, a keyboard and a screen reader.
 
 use super::{DESK, PHONE, harness, lab, snapshot, until};
+use actions::Page;
 use actions::command::MenuCommand;
-use actions::{Action, AppPage};
+use actions::{Action, Overlay};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Context, Event, Key, Modifiers, RawInput, Rect, Theme, vec2};
 use egui_kittest::Harness;
@@ -132,7 +133,7 @@ fn a_returning_user_resumes_in_one_click() {
     // The logo leads back to the home page.
     window.get_by_label("Potholes").click();
     window.run();
-    assert_eq!(window.state().state().page, Some(AppPage::Home));
+    assert_eq!(window.state().state().page, Some(Page::Home));
     window.key_press(Key::Escape);
     window.run();
     assert_eq!(window.state().state().page, None);
@@ -224,7 +225,7 @@ fn home_search_finds_a_run_by_its_common_name() {
 #[test]
 fn the_glossary_lists_every_term_and_can_be_filtered() {
     let mut state = lab("raft", 8, &[]);
-    state.apply_action(Action::Open(Some(AppPage::Glossary)));
+    state.apply_action(Action::Open(Overlay::Glossary));
     let mut window = harness(DESK, state);
     window.run_steps(3);
     let top = |name: &str| window.get_by_label(name).rect().top();
@@ -260,10 +261,10 @@ fn frame(app: &mut App, context: &Context, events: Vec<Event>) {
 fn text_typed_right_after_the_shortcut_reaches_the_search() {
     let key =
         |key, modifiers| Event::Key { key, physical_key: None, pressed: true, repeat: false, modifiers };
-    for home in [None, Some(AppPage::Home)] {
+    for home in [None, Some(Page::Home)] {
         let mut state = lab("raft", 8, &[]);
         state.playback.jump_to(RunPosition::end_of(Time::millis(1_500)));
-        state.apply_action(Action::Open(home));
+        state.apply_action(home.map_or(Action::Close, Action::Navigate));
         let context = Context::default();
         drawing::theme::install_theme(&context);
         let mut app = App::from_state(state);
@@ -325,7 +326,7 @@ fn write_your_own_opens_the_editor_from_the_header() {
 fn write_your_own_returns_to_a_run_in_progress() {
     let mut state = lab("yours", 8, &[]);
     state.apply_action(Action::Do(sim::command::parse_command("crash n2").expect("a command")));
-    state.apply_action(Action::Open(Some(AppPage::Home)));
+    state.apply_action(Action::Navigate(Page::Home));
     let mut window = harness(DESK, state);
     window.run_steps(2);
     window.get_by_role_and_label(Role::Link, "Write your own").click();
@@ -340,7 +341,7 @@ fn matches_the_snapshot() {
     snapshot("home-desk", DESK, Theme::Dark, returns());
     snapshot("home-phone", PHONE, Theme::Light, returns());
     let mut labs = returns();
-    labs.apply_action(Action::Open(Some(AppPage::Labs)));
+    labs.apply_action(Action::Navigate(Page::Labs));
     snapshot("home-labs", DESK, Theme::Light, labs);
 }
 
@@ -356,5 +357,5 @@ fn a_finger_opens_the_lessons_from_the_menu_of_a_lab() {
     window.run();
     window.drop_at(at);
     window.run();
-    assert_eq!(window.state().state().page, Some(AppPage::Lessons));
+    assert_eq!(window.state().state().page, Some(Page::LESSONS));
 }

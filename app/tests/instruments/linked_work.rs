@@ -35,7 +35,7 @@ const PLACES: [Place; 3] = [Place::Lab, Place::Lesson, Place::Assignment];
 fn opened(text: &str) -> State {
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(Assignment::parse("task.md", text).unwrap());
-    state.apply_action(Action::Open(None));
+    state.apply_action(Action::Close);
     state.run_frames_until_idle();
     state
 }
@@ -83,7 +83,7 @@ fn own_work(state: &State) -> Vec<(String, String)> {
 
 fn at_editor(state: State) -> Harness<'static, App> {
     let mut window = harness(DESK, state);
-    apply(&mut window, Action::Open(None));
+    apply(&mut window, Action::Close);
     window
 }
 
@@ -120,7 +120,7 @@ fn a_phone_in_landscape_says_that_the_work_is_from_a_link() {
     for place in [Place::Lesson, Place::Assignment] {
         let state = visit(&author(place, RIGHT), &link_of(&author(place, WRONG)));
         let mut window = harness(eframe::egui::vec2(PHONE.y, PHONE.x), state);
-        apply(&mut window, Action::Open(None));
+        apply(&mut window, Action::Close);
         window.get_by_label_contains("is from a link");
     }
 }
@@ -179,7 +179,7 @@ fn typing_into_a_links_program_loses_neither_text() {
         assert_eq!(own_work(window.state().state()), before, "{place:?}");
 
         apply(&mut window, Action::OpenText(link));
-        apply(&mut window, Action::Open(None));
+        apply(&mut window, Action::Close);
         assert_eq!(editor(&window), WRONG, "{place:?}: the link has not changed");
         press(&mut window, &["Go to my own work"]);
         assert_eq!(editor(&window), RIGHT, "{place:?}");

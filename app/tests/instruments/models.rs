@@ -1,7 +1,7 @@
 //! The map of consistency models.
 
 use super::{DESK, PHONE, harness, snapshot};
-use actions::{Action, AppPage, ConsistencyMapAction};
+use actions::{Action, ConsistencyMapAction, Overlay};
 use check::isolation::lattice::Model;
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Theme};
@@ -53,7 +53,7 @@ fn a_model_is_explained_and_its_proof_leads_to_the_moment() {
 #[test]
 fn a_phone_lists_the_models() {
     let mut window = harness(PHONE, broken());
-    window.state_mut().state_mut().apply_action(Action::Open(Some(AppPage::ConsistencyModels)));
+    window.state_mut().state_mut().apply_action(Action::Open(Overlay::ConsistencyModels));
     window.run_steps(4);
     window.run();
     window.get_all_by_label("Linearizability, violated").last().expect("it is listed").click();
@@ -65,7 +65,7 @@ fn a_phone_lists_the_models() {
 #[test]
 fn matches_the_snapshot() {
     let mut state = broken();
-    state.apply_action(Action::Open(Some(AppPage::ConsistencyModels)));
+    state.apply_action(Action::Open(Overlay::ConsistencyModels));
     while state.tick(0.1) {}
     state.apply_action(Action::Models(ConsistencyMapAction::Choose(Model::Linearizable)));
     snapshot("models", PHONE, Theme::Light, state);

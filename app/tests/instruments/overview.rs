@@ -94,7 +94,7 @@ fn a_lab_or_a_puzzle_opens_on_its_own_figure() {
     // The lab's own figure is another one, and this one is drawn only on request.
     let mut puzzle = lab("raft", 8, &[]);
     puzzle.open_link_or_run_text("problem=back-from-the-dead").unwrap();
-    puzzle.apply_action(Action::Open(None));
+    puzzle.apply_action(Action::Close);
     puzzle.apply_action(Action::Do(sim::command::parse_command("put c1 list=tea to n1").unwrap()));
 
     for (mut state, figure) in [(paxos, "votes"), (puzzle, "sides")] {

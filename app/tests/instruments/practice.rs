@@ -27,7 +27,7 @@ fn play(state: &mut State, moves: &[(u64, &str)]) {
 fn won() -> State {
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(lessons::Assignment::parse("problem.md", problem_text()).unwrap());
-    state.apply_action(Action::Open(None));
+    state.apply_action(Action::Close);
     play(&mut state, &[(2_000, "cut n1"), (3_000, "crash n3"), (4_000, "put c1 list=tea")]);
     state
 }
@@ -68,7 +68,7 @@ fn a_failed_attempt_is_explained_at_a_desk_and_on_a_phone() {
     for size in [DESK, PHONE] {
         let mut state = State::at_welcome_screen(SavedState::default());
         state.open_assignment(lessons::Assignment::parse("problem.md", problem_text()).unwrap());
-        state.apply_action(Action::Open(None));
+        state.apply_action(Action::Close);
         play(&mut state, &[(2_000, "put c1 list=tea"), (3_000, "crash n1")]);
         let mut window = harness(size, state);
         window.run_steps(3);
@@ -85,7 +85,7 @@ fn the_second_picture_stays_while_the_first_fills_up() {
     let text = built_in_text("done-twice").unwrap();
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(lessons::Assignment::parse("problem.md", text).unwrap());
-    state.apply_action(Action::Open(None));
+    state.apply_action(Action::Close);
     state.run_frames_until_idle();
     let mut window = harness([1280.0, 800.0].into(), state);
     window.run_steps(3);

@@ -249,7 +249,7 @@ fn a_miss_opens_as_a_run_and_the_design_survives_a_reload() {
 fn the_failure_of_a_bug_problem_offers_only_its_authors_clues() {
     let text = built_in_text("bug-duplicate-id").unwrap().replace("self.limit on n1", "`self.limit` on n1");
     let mut state = opened(&text);
-    state.apply_action(actions::Action::Open(None));
+    state.apply_action(actions::Action::Close);
     let mut window = harness(DESK, state);
     window.run_steps(2);
     window.get_by_label("Debug").click();
@@ -331,7 +331,7 @@ fn a_puzzles_card_and_task_are_beside_the_run() {
 fn on_a_phone_a_new_selection_starts_in_view_and_moves_no_tab() {
     use actions::{Action, Selection, SidePanelTab};
     let mut state = opened(built_in_text("free-money").unwrap());
-    state.apply_action(Action::Open(None));
+    state.apply_action(Action::Close);
     let mut window = harness(PHONE, state);
     let select = |window: &mut Harness<'_, App>, selection| {
         for action in [Action::Select(selection), Action::ShowTab(SidePanelTab::Inspector)] {

@@ -1,7 +1,7 @@
 //! What a student submits, and the page on which they do it.
 
 use actions::command::MenuCommand;
-use actions::{Action, AppPage, RunEdit};
+use actions::{Action, Overlay, RunEdit};
 use eframe::egui::{Key, Rect, Role, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
@@ -52,7 +52,7 @@ fn the_link_and_what_to_do_with_it_come_before_the_tests() {
         for collects in [false, true] {
             let mut state = opened(&text);
             state.collects = collects;
-            state.apply_action(Action::Open(Some(AppPage::SubmitAssignment)));
+            state.apply_action(Action::Open(Overlay::SubmitAssignment));
             let mut window = harness(size, state);
             window.run_steps(4);
 

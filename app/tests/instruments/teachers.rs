@@ -1,7 +1,8 @@
 //! What teachers need: embedding, presenting, assignments, the gallery.
 
 use super::{DESK, PHONE, harness, lab, snapshot, until};
-use actions::{Action, AppPage, WindowLayoutMode};
+use actions::Page;
+use actions::{Action, Overlay, WindowLayoutMode};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Key, Modifiers, Theme};
 use egui_kittest::Harness;
@@ -107,7 +108,7 @@ fn a_clicker_leads_an_audience_from_stop_to_stop() {
 #[test]
 fn an_assignment_is_created_shared_solved_and_submitted() {
     let mut state = linked("");
-    state.apply_action(Action::Open(Some(AppPage::CreateAssignment)));
+    state.apply_action(Action::Open(Overlay::CreateAssignment));
     let mut window = harness(DESK, state);
     window.run();
     let fields: Vec<_> = window.get_all_by_role(Role::TextInput).collect();
@@ -122,7 +123,7 @@ fn an_assignment_is_created_shared_solved_and_submitted() {
     window.run();
     window.get_by_role_and_label(Role::Button, "Copy assignment link").click();
     window.run_steps(2);
-    window.state_mut().state_mut().apply_action(Action::Open(None));
+    window.state_mut().state_mut().apply_action(Action::Close);
     window.run_steps(2);
     window.get_by_label("Stop the second node");
     window.get_by_label("To do");
@@ -230,7 +231,7 @@ fn a_failure_of_the_gallery_plays_to_where_it_breaks() {
         gallery::all_gallery_failures().find(|failure| failure.title.starts_with("Data residency")).unwrap();
     let FailureSymptom::Breaks(broken) = failure.outcome else { panic!("it should violate a guarantee") };
     let mut state = lab("pbft", 8, &[]);
-    state.apply_action(Action::Open(Some(AppPage::FailureGallery)));
+    state.apply_action(Action::Navigate(Page::Failures));
     state.apply_action(Action::Pace(16.0));
     let mut window = harness(PHONE, state);
     window.run();
@@ -243,6 +244,6 @@ fn a_failure_of_the_gallery_plays_to_where_it_breaks() {
 #[test]
 fn matches_the_snapshot() {
     let mut form = linked("");
-    form.apply_action(Action::Open(Some(AppPage::CreateAssignment)));
+    form.apply_action(Action::Open(Overlay::CreateAssignment));
     snapshot("assignment-form", PHONE, Theme::Dark, form);
 }

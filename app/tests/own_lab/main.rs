@@ -15,7 +15,8 @@ mod primary;
 use std::path::Path;
 use std::process::{Command, ExitCode};
 
-use actions::{Action, AppPage, Selection, SidePanelTab};
+use actions::Page;
+use actions::{Action, Overlay, Selection, SidePanelTab};
 use eframe::egui::accesskit::Role;
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
@@ -237,7 +238,7 @@ fn window(_: &Path) {
     });
     window.run_steps(3);
     window.get_by_role_and_label(Role::Button, "Reading from a backup");
-    window.state_mut().state_mut().apply_action(Action::Open(Some(AppPage::Labs)));
+    window.state_mut().state_mut().apply_action(Action::Navigate(Page::Labs));
     window.run_steps(3);
     window.get_by_role_and_label(Role::Button, "backup").click_accesskit();
     window.run_steps(3);
@@ -258,8 +259,8 @@ fn window(_: &Path) {
     ];
     let strips = state.view_tab_ids().into_iter().map(|strip| Action::ShowView(strip.to_owned()));
     let actors = [ActorId::node(1), ActorId::client(1)].map(|id| Action::Select(Selection::Actor(id)));
-    let pages = [AppPage::UserViolationList, AppPage::Glossary, AppPage::Figures, AppPage::ConsistencyModels]
-        .map(|page| Action::Open(Some(page)));
+    let pages = [Overlay::UserViolationList, Overlay::Glossary, Overlay::Figures, Overlay::ConsistencyModels]
+        .map(Action::Open);
     for action in actors.into_iter().chain(tabs.map(Action::ShowTab)).chain(strips).chain(pages) {
         window.state_mut().state_mut().apply_action(action);
         window.run_steps(2);

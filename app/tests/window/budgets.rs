@@ -66,7 +66,7 @@ fn problem_scenes() -> Vec<(String, State)> {
     let scene = |problem: lessons::Assignment| {
         let (title, mut state) = (problem.title.clone(), lab());
         state.open_assignment(problem);
-        state.apply_action(Action::Open(None));
+        state.apply_action(Action::Close);
         state.apply_action(Action::Seek(RunPosition::end_of(Time::millis(1_000))));
         state.run_frames_until_idle();
         (title, state)

@@ -1,6 +1,7 @@
 //! The history editor, on its page and in a lesson, by mouse, touch and keyboard.
 
-use actions::{Action, AppPage, LessonAction};
+use actions::Page;
+use actions::{Action, LessonAction, Overlay};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{
     Event, Key, Modifiers, OutputCommand, PointerButton, Pos2, TouchDeviceId, TouchId, TouchPhase, Vec2, vec2,
@@ -209,11 +210,11 @@ fn a_shared_link_holds_the_edited_history_and_a_larger_one_is_refused() {
 #[test]
 fn the_home_page_the_search_and_the_map_of_models_lead_to_the_editor() {
     let mut window = window(DESK, lab());
-    for (page, link) in [
-        (AppPage::Home, "History editor"),
-        (AppPage::ConsistencyModels, "Try the models on a small history of your own"),
+    for (open, link) in [
+        (Action::Navigate(Page::Home), "History editor"),
+        (Action::Open(Overlay::ConsistencyModels), "Try the models on a small history of your own"),
     ] {
-        window.state_mut().state_mut().apply_action(Action::Open(Some(page)));
+        window.state_mut().state_mut().apply_action(open);
         pass(&mut window, 4);
         window.get_by_label(link).click_accesskit();
         pass(&mut window, 3);

@@ -32,8 +32,9 @@ pub(crate) mod startup;
 mod stories;
 pub(crate) mod top_bar;
 
+use actions::Page;
 use actions::command::MenuCommand;
-use actions::{Action, AppPage, ExportRequest, LessonAction, Selection, SidePanelTab, WhatIfAnalysisAction};
+use actions::{Action, ExportRequest, LessonAction, Selection, SidePanelTab, WhatIfAnalysisAction};
 use eframe::egui::accesskit::Role;
 use eframe::egui::{Event, Key, Modifiers, PointerButton, Vec2, vec2};
 use egui_kittest::Harness;
@@ -258,7 +259,7 @@ fn the_palette_opens_what_is_typed_by_its_exact_title() {
     };
     assert_eq!(open("Commands").state().state().saved.layout.tab, SidePanelTab::Commands);
     open("Create an assignment").get_by_label("Task description");
-    assert_eq!(open("Gallery of failures").state().state().page, Some(AppPage::FailureGallery));
+    assert_eq!(open("Gallery of failures").state().state().page, Some(Page::Failures));
     for id in testkit::every_nth_unless_deep(["first-program", "one-copy"], 2) {
         let window = open(&lessons::find(id).expect("the lesson exists").title);
         assert_eq!(window.state().state().lesson.as_ref().map(ActiveLesson::lesson_id), Some(id));

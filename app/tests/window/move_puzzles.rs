@@ -192,7 +192,7 @@ fn a_solved_puzzle_does_not_call_other_moves_its_solution() {
         state.apply_action(Action::Do(command.clone()));
         state.run_frames_until_idle();
     }
-    state.apply_action(Action::Open(None));
+    state.apply_action(Action::Close);
 
     let mut window = harness(LAPTOP, state);
     pass(&mut window, 4);

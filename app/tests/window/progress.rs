@@ -1,5 +1,6 @@
 //! Progress in lessons: finishing, reopening, scores and reviews.
 
+use actions::Page;
 use egui_kittest::kittest::NodeT;
 use lessons::Lesson;
 use lessons::exercise::node::NodeSpec;
@@ -164,7 +165,7 @@ fn a_node_exercise_keeps_its_score_and_gives_no_second_try_after_a_reload() {
         pass(&mut window, 3);
 
         state = reloaded(window.state().state());
-        state.apply_action(Action::Open(None));
+        state.apply_action(Action::Close);
     }
     assert!(state.saved.has_finished_lesson("t.md"));
 }
@@ -189,7 +190,7 @@ fn a_review_ends_with_its_score_and_each_revisit_link_has_a_way_back() {
 
             if index == 2 {
                 state = reloaded(&state);
-                state.apply_action(Action::Open(None));
+                state.apply_action(Action::Close);
                 complete_step(&mut state, choice);
             }
         }
@@ -219,7 +220,7 @@ fn a_review_ends_with_its_score_and_each_revisit_link_has_a_way_back() {
 #[test]
 fn back_from_a_search_result_keeps_the_query_but_the_logo_starts_afresh() {
     let mut state = lab();
-    state.apply_action(Action::Open(Some(AppPage::Home)));
+    state.apply_action(Action::Navigate(Page::Home));
     let mut window = show(DESK, state);
     let query = |window: &Harness<'_, App>| window.get_by_role(Role::TextInput).value().unwrap_or_default();
     press(&mut window, "Search for Paxos");
@@ -228,11 +229,11 @@ fn back_from_a_search_result_keeps_the_query_but_the_logo_starts_afresh() {
     pass(&mut window, 3);
     assert_eq!(window.state().state().page, None);
 
-    window.state_mut().state_mut().apply_action(Action::Open(Some(AppPage::Home)));
+    window.state_mut().state_mut().apply_action(Action::Navigate(Page::Home));
     pass(&mut window, 3);
     assert_eq!(query(&window), "");
 
-    window.state_mut().state_mut().apply_action(Action::Open(None));
+    window.state_mut().state_mut().apply_action(Action::Close);
     pass(&mut window, 3);
     assert!(window.state_mut().state_mut().go_to_browser_entry(entry));
     pass(&mut window, 3);

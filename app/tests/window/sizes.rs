@@ -4,7 +4,8 @@
 //!
 //! Quick depth takes a sample of the labs, lessons, moments and sizes.
 
-use actions::{Action, AppPage, LessonAction, Selection, SidePanelTab};
+use actions::Page;
+use actions::{Action, LessonAction, Overlay, Selection, SidePanelTab};
 use drawing::canvas::overlap::{self, PaintedElement, PaintedElementKind};
 use eframe::egui::epaint::Primitive;
 use eframe::egui::{Context, Pos2, RawInput, Rect, Vec2, ViewportId, pos2, vec2};
@@ -138,18 +139,18 @@ fn every_step_of_every_lesson_at_every_size() {
 fn every_page_and_panel_at_the_smallest_and_the_largest() {
     let mut window = Window::new(lab(catalog::LABS[0], Time::millis(3_000)));
     let pages = [
-        AppPage::Home,
-        AppPage::Lessons,
-        AppPage::Labs,
-        AppPage::UserViolationList,
-        AppPage::Glossary,
-        AppPage::Settings,
-        AppPage::FailureGallery,
-        AppPage::CreateAssignment,
-        AppPage::ConsistencyModels,
+        Action::Navigate(Page::Home),
+        Action::Navigate(Page::LESSONS),
+        Action::Navigate(Page::Labs),
+        Action::Open(Overlay::UserViolationList),
+        Action::Open(Overlay::Glossary),
+        Action::Open(Overlay::Settings),
+        Action::Navigate(Page::Failures),
+        Action::Open(Overlay::CreateAssignment),
+        Action::Open(Overlay::ConsistencyModels),
     ];
     for page in every_nth_unless_deep(pages, 2) {
-        window.app.state_mut().apply_action(Action::Open(Some(page)));
+        window.app.state_mut().apply_action(page);
         for text in TEXT {
             for size in every_nth_unless_deep([SIZES[0], OTHERS[0], SIZES[3]], 2) {
                 window.frame(size, text);

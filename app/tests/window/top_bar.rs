@@ -1,6 +1,6 @@
 //! The controls around the canvas: the top bar, toasts, the request form and the list of keys.
 
-use actions::{Action, AppPage};
+use actions::{Action, Overlay};
 use eframe::egui::{Key, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
@@ -62,7 +62,7 @@ fn the_key_for_a_request_focuses_its_form() {
 #[test]
 fn the_list_of_keys_scrolls_by_keyboard() {
     let mut window = window("raft", 1_280.0, after(500));
-    window.state_mut().state_mut().apply_action(Action::Open(Some(AppPage::Settings)));
+    window.state_mut().state_mut().apply_action(Action::Open(Overlay::Settings));
     window.run_steps(4);
     for key in [Key::ArrowDown, Key::ArrowDown, Key::PageDown] {
         let before = window.get_by_label_contains("Press 1 to 9").rect().top();

@@ -3,9 +3,7 @@
 use run::debug::{Position, SourceLine, Subject};
 use sim::{ActorId, OperationId, RunPosition};
 
-use super::DebugAction;
-use crate::InternalAction;
-
+#[derive(Clone, Debug, PartialEq)]
 pub enum CodeAction {
     Step(LineMotion),
     /// Opens the debugger at a step of the story, in the run that the story describes.
@@ -53,10 +51,4 @@ pub enum LineMotion {
     BackInto,
     /// To the line that made the current call.
     BackOut,
-}
-
-impl From<CodeAction> for InternalAction {
-    fn from(action: CodeAction) -> Self {
-        Self::Debug(DebugAction::Code(action))
-    }
 }

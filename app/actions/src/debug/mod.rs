@@ -1,17 +1,15 @@
 //! Actions on the debugger.
 
 mod code;
-mod command;
 mod values;
 
 use run::debug::Position;
 
 pub use code::{CodeAction, LineMotion};
-pub use command::{DEBUG_COMMANDS, DebugCommand, DebugCommandInfo};
 pub use values::{ValuesAction, ValuesTab};
 
+#[derive(Clone, Debug, PartialEq)]
 pub enum DebugAction {
-    Run(DebugCommand),
     BringToFront(Pane),
     /// Lets the answer take the cluster's place and some of the values' height, or gives them back.
     ToggleLargeAnswer,
@@ -52,10 +50,4 @@ pub enum Pane {
     /// The message diagram of the failure's story.
     Messages,
     Cluster,
-}
-
-impl From<DebugAction> for super::InternalAction {
-    fn from(action: DebugAction) -> Self {
-        Self::Debug(action)
-    }
 }

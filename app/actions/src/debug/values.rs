@@ -4,9 +4,7 @@ use std::sync::Arc;
 
 use sim::ActorId;
 
-use super::DebugAction;
-use crate::InternalAction;
-
+#[derive(Clone, Debug, PartialEq)]
 pub enum ValuesAction {
     Show(ValuesTab),
     /// Lists the changes of the value at this location.
@@ -30,10 +28,4 @@ pub enum ValuesTab {
     Clients,
     Messages,
     Output,
-}
-
-impl From<ValuesAction> for InternalAction {
-    fn from(action: ValuesAction) -> Self {
-        Self::Debug(DebugAction::Values(action))
-    }
 }

@@ -8,7 +8,7 @@ use std::fmt;
 
 use actions::number_format::{format_number, format_with_unit};
 use actions::within::Within;
-use actions::{Action, AppPage, CHARTS_TAB_ID};
+use actions::{Action, CHARTS_TAB_ID, Overlay};
 use eframe::egui::{
     Align, Align2, CornerRadius, EventFilter, Key, Layout, PointerButton, Popup, PopupCloseBehavior, Pos2,
     Rangef, Rect, Response, Role, ScrollArea, Sense, Shape, Stroke, StrokeKind, Ui, UiBuilder, WidgetInfo,
@@ -680,7 +680,7 @@ fn show_header_links(ui: &mut Ui, header: Rect, inputs: &TimeSeriesInputs<'_>, a
     if widgets::with_tooltip(many, "Reproduce reference figures, or chart a measure over many runs", "")
         .clicked()
     {
-        actions.push(Action::Open(Some(AppPage::Figures)));
+        actions.push(Action::Open(Overlay::Figures));
     }
 }
 

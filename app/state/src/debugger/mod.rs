@@ -7,9 +7,10 @@ mod requirement;
 pub mod stepping;
 pub mod values;
 
+use actions::command::MenuCommand;
 use actions::{
-    Answer, CodeAction, ComparisonAction, DebugAction, DebugCommand, Pane, Selection, SidePanelTab,
-    ValuesAction, ValuesTab, WindowLayoutMode,
+    Answer, CodeAction, ComparisonAction, DebugAction, Pane, Selection, SidePanelTab, ValuesAction,
+    ValuesTab, WindowLayoutMode,
 };
 use lessons::assignment::judge::unmet::RequirementCheck;
 
@@ -137,15 +138,25 @@ impl State {
         }
     }
 
-    pub fn run_debug_command(&mut self, command: DebugCommand) {
+    /// Whether the search offers this command of the debugger's.
+    pub(crate) fn offers_debug_command(&self, command: MenuCommand) -> bool {
+        match command {
+            _ if command.line_motion().is_some() => self.is_debugging() && self.is_program_editable(),
+            MenuCommand::ShowOutput => self.can_debug() && self.program_text().is_some(),
+            _ => self.can_debug(),
+        }
+    }
+
+    pub(crate) fn run_debug_command(&mut self, command: MenuCommand) {
+        self.discard_stale_answers();
         match command {
             _ if !self.can_debug() => self.toasts.show_message("The debugger is not available here"),
-            DebugCommand::Toggle if self.is_debugging() => self.close_debugger(),
-            DebugCommand::Toggle => self.open_debugger(),
-            DebugCommand::GoToFailure => self.debug_failure(),
-            DebugCommand::NewWatch => self.show_values(ValuesAction::NewWatch),
-            DebugCommand::ShowOutput => self.show_values(ValuesAction::Show(ValuesTab::Output)),
-            DebugCommand::Step(motion) => self.apply_code_action(CodeAction::Step(motion)),
+            _ if let Some(motion) = command.line_motion() => self.apply_code_action(CodeAction::Step(motion)),
+            MenuCommand::DebugFailure => self.debug_failure(),
+            MenuCommand::NewWatch => self.show_values(ValuesAction::NewWatch),
+            MenuCommand::ShowOutput => self.show_values(ValuesAction::Show(ValuesTab::Output)),
+            _ if self.is_debugging() => self.close_debugger(),
+            _ => self.open_debugger(),
         }
     }
 
@@ -158,7 +169,6 @@ impl State {
     pub(super) fn apply_debug_action(&mut self, action: DebugAction) {
         self.discard_stale_answers();
         match action {
-            DebugAction::Run(command) => self.run_debug_command(command),
             DebugAction::BringToFront(pane) => self.debugger.bring_to_front(pane),
             DebugAction::ToggleLargeAnswer => {
                 self.debugger.is_answer_large ^= true;

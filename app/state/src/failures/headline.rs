@@ -14,8 +14,8 @@ use sim::view::{ActorStatus, ClusterView};
 use sim::{ActorId, EventId, Time};
 
 use crate::State;
-use crate::problems::practice::ProblemKind;
 use crate::workbench::faults::separates;
+use actions::ProblemKind;
 
 /// A short statement of the run's most serious problem, or that there is none.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,15 +1,10 @@
 //! The address of the history editor's page: `#history`, or `#history=HISTORY&model=MODEL`.
 
-use actions::Action;
 use lessons::history_editor::{History, Model};
 
 const PAGE: &str = "history";
 pub const TITLE: &str = "History editor";
 pub const DESCRIPTION: &str = "Drag reads and writes, and see which consistency models still hold";
-
-pub fn open_action() -> Action {
-    Action::OpenText(format!("#{PAGE}"))
-}
 
 pub(crate) fn leads_to_editor(link: &str) -> bool {
     let rest = run::format::link::url_payload(link).strip_prefix(PAGE);

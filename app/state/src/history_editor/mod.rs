@@ -6,8 +6,9 @@ pub mod address;
 pub mod editor;
 pub mod examples;
 
+use actions::Page;
 use actions::command::MenuCommand;
-use actions::{Action, AppPage, HistoryEditorAction};
+use actions::{Action, HistoryEditorAction};
 use lessons::history_editor::{Freedom, Goal, History, Model, Setup};
 use lessons::{LessonStep, StepPhase};
 
@@ -94,19 +95,28 @@ impl State {
         run::on_demand::call(|| {
             let (history, model) =
                 address::parse(link).map_err(|reason| format!("This link cannot be opened: {reason}"))?;
-            match history {
-                Some(history) => self.load_history(history, Model::Linearizable),
-                None if self.history_editor_page.editor.is_none() => self.load_example(0)?,
-                None => {}
-            }
-            if let (Some(editor), Some(model)) = (&mut self.history_editor_page.editor, model) {
-                editor.model = model;
-            }
-
-            self.open_page(Some(AppPage::Home));
-            self.history_editor_page.is_open = true;
-            Ok(())
+            self.show_history_editor(history, model)
         })
+    }
+
+    /// Opens the editor's page. Without a `history`, it keeps its own.
+    pub(super) fn show_history_editor(
+        &mut self,
+        history: Option<History>,
+        model: Option<Model>,
+    ) -> Result<(), String> {
+        match history {
+            Some(history) => self.load_history(history, Model::Linearizable),
+            None if self.history_editor_page.editor.is_none() => self.load_example(0)?,
+            None => {}
+        }
+        if let (Some(editor), Some(model)) = (&mut self.history_editor_page.editor, model) {
+            editor.model = model;
+        }
+
+        self.show_page(Page::Home);
+        self.history_editor_page.is_open = true;
+        Ok(())
     }
 
     fn load_example(&mut self, index: usize) -> Result<(), String> {

@@ -144,7 +144,7 @@ mod tests {
     use super::*;
     use crate::learning::lesson::ActiveLesson;
     use crate::storage::saved_state::SavedState;
-    use actions::{Action, AppPage};
+    use actions::{Action, Overlay};
     use check::check::model_map::ModelStatus;
 
     fn finish(state: &mut State) {
@@ -157,7 +157,7 @@ mod tests {
         let mut state = State::new(Playback::new(solved.run().clone()), SavedState::default());
         state.playback.jump_to(sim::RunPosition::end_of(state.playback.run().end));
         assert!(state.model_status_map().is_none(), "nobody asked yet");
-        state.apply_action(Action::Open(Some(AppPage::ConsistencyModels)));
+        state.apply_action(Action::Open(Overlay::ConsistencyModels));
         finish(&mut state);
         assert_eq!(state.model_check_progress(), 1.0);
         assert_eq!(state.displayed_history_kind(), OperationGranularity::SingleObjectOperations);
@@ -187,7 +187,7 @@ mod tests {
     fn a_lab_without_a_checker_gets_a_map_from_its_guarantees() {
         let mut state =
             State::new(Playback::new(run::Run::new(catalog::lab("2pc").unwrap())), SavedState::default());
-        state.apply_action(Action::Open(Some(AppPage::ConsistencyModels)));
+        state.apply_action(Action::Open(Overlay::ConsistencyModels));
         finish(&mut state);
         assert_eq!(state.displayed_history_kind(), OperationGranularity::Transactions);
         assert!(state.model_status_map().is_some());

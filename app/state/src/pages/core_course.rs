@@ -1,10 +1,9 @@
 //! The core course: the lessons that the home page recommends, week by week. All other lessons are electives.
 
+use actions::page::WEEK_COUNT;
 use lessons::Lesson;
 
 use super::routes::{Route, Stop};
-
-pub const WEEK_COUNT: usize = 12;
 
 /// Each week's topic and lessons. `lessons/assignments` has an assignment for each week.
 const WEEKS: [(&str, &[&str]); WEEK_COUNT] = [

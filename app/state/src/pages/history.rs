@@ -7,7 +7,7 @@ mod convert;
 mod messages;
 
 use actions::command::MenuCommand;
-use actions::{AppPage, Selection};
+use actions::{Overlay, Selection};
 use check::isolation::lattice::OperationGranularity;
 use check::names::Guarantee;
 use check::read::{HistoryContents, HistoryReadOptions, read_history_file};
@@ -276,7 +276,7 @@ impl State {
             actions::ImportedHistoryAction::Close => {
                 self.history = None;
                 self.models = super::consistency_models::ConsistencyModelsPage::default();
-                if self.overlay == Some(AppPage::ConsistencyModels) {
+                if self.overlay == Some(Overlay::ConsistencyModels) {
                     self.overlay = None;
                 }
             }

@@ -4,7 +4,7 @@ use super::core_course;
 
 use actions::command::{CommandCategory, MenuCommand};
 use actions::text_format::{capitalize_first, format_count_with_noun};
-use actions::{Action, AppPage, Selection};
+use actions::{Action, Selection};
 use lessons::Lesson;
 use sim::Lab;
 
@@ -204,21 +204,6 @@ impl State {
         (self.lab().about().title.to_owned(), format!("At {}{done}", self.playback.shown_moment().at))
     }
 
-    /// Opens `page`. If `page` is `None`, closes the topmost page: a page that is open over the run or the home page, or else the
-    /// home page itself.
-    pub(crate) fn open_page(&mut self, page: Option<AppPage>) {
-        match page {
-            Some(AppPage::Home | AppPage::Lessons | AppPage::Labs | AppPage::FailureGallery) => {
-                self.pause_playback();
-                (self.page, self.linked_page, self.overlay) = (page, None, None);
-                self.history_editor_page.is_open = false;
-            }
-            Some(AppPage::AssignmentInstructions) => self.show_assignment_task(),
-            None if self.overlay.is_none() => self.leave_home_page(),
-            _ => self.overlay = page,
-        }
-    }
-
     /// Returns from the home page to the run.
     pub(crate) fn leave_home_page(&mut self) {
         if self.page.take().is_some() && self.is_welcome_screen() {
@@ -260,6 +245,8 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use actions::Overlay;
+    use actions::Page;
 
     use crate::storage::saved_state::SavedState;
 
@@ -343,19 +330,19 @@ mod tests {
         saved.layout.reveal_all_panels();
         saved.run = Some("potholes 1\nlab raft 1\nat 1s crash n1\nshown 2s\n".to_owned());
         let mut state = State::restore(saved);
-        assert_eq!(state.page, Some(AppPage::Home), "who returns begins at home");
+        assert_eq!(state.page, Some(Page::Home), "who returns begins at home");
         while state.playback.advance_seek_and_checks(10_000) != run::PlaybackProgress::Done {}
         assert_eq!(
             state.current_activity_title_and_progress(),
             (state.lab().about().title.to_owned(), "At 2.000 s, 1 command".to_owned())
         );
-        state.apply_action(Action::Open(Some(AppPage::Settings)));
-        state.apply_action(Action::Open(None));
-        assert_eq!((state.page, state.overlay), (Some(AppPage::Home), None), "a page lies over home");
+        state.apply_action(Action::Open(Overlay::Settings));
+        state.apply_action(Action::Close);
+        assert_eq!((state.page, state.overlay), (Some(Page::Home), None), "a page lies over home");
         let run = state.playback.run().clone();
-        state.apply_action(Action::Open(None));
+        state.apply_action(Action::Close);
         assert_eq!((state.page, state.playback.run()), (None, &run));
-        state.apply_action(Action::Open(Some(AppPage::Labs)));
+        state.apply_action(Action::Navigate(Page::Labs));
         state.apply_action(Action::Do(sim::command::parse_command("crash n2").unwrap()));
         assert_eq!(state.page, None);
         for away in [
@@ -365,7 +352,7 @@ mod tests {
             Action::ShowTab(actions::SidePanelTab::Settings),
             Action::Menu(MenuCommand::ShowWelcomeScreen),
         ] {
-            state.apply_action(Action::Open(Some(AppPage::Home)));
+            state.apply_action(Action::Navigate(Page::Home));
             assert!(state.page.is_some() && !state.pace.is_playing());
             state.apply_action(away.clone());
             assert_eq!(state.page, None, "{away:?}");

@@ -2,10 +2,7 @@
 
 use actions::command::MenuCommand;
 use actions::orders;
-use actions::{
-    Action, AppPage, DEBUG_COMMANDS, DebugCommand, DebugCommandInfo, LessonAction, RunEdit, Selection,
-    SidePanelTab,
-};
+use actions::{Action, LessonAction, Overlay, RunEdit, Selection, SidePanelTab};
 use glossary::Term;
 use run::verdict::guarantees;
 use sim::kit::{capitalized, join_as_prose_list};
@@ -17,15 +14,18 @@ use super::{SearchEntry, SearchEntryKind, lesson_topics};
 use crate::State;
 use crate::downloads;
 use crate::history_editor::address;
-use crate::pages::address::{LessonSection, Page};
 use crate::pages::core_course::Week;
 use crate::pages::gallery;
-use crate::problems::practice::ProblemKind;
 use crate::workbench::faults;
+use actions::Page;
+use actions::ProblemKind;
+use actions::command::CommandCategory;
+use actions::page::LessonSection;
 
 /// Comma-separated search terms that also find this UI command, such as "kill" for crashing a node. Empty if there are none.
 const fn command_synonyms(key: MenuCommand) -> &'static str {
     match key {
+        MenuCommand::ToggleDebugger => "breakpoint, variables",
         MenuCommand::CrashNode => "kill, power failure, reboot",
         MenuCommand::PauseNode => "gc pause, stop the world, freeze",
         MenuCommand::PartitionNodes => "partition, isolate, disconnect, cut off",
@@ -58,6 +58,9 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
         if key.needs_selected_actor() && state.selection.actors().is_empty() {
             continue;
         }
+        if key.entry().topic == CommandCategory::Debugging && !state.offers_debug_command(*key) {
+            continue;
+        }
         let entry =
             SearchEntry::new(SearchEntryKind::AppCommand, key.entry().label, vec![Action::Menu(*key)]);
         entries.push(
@@ -65,7 +68,8 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
                 .with_description(key.entry().tooltip),
         );
     }
-    let editor = SearchEntry::new(SearchEntryKind::AppCommand, address::TITLE, vec![address::open_action()]);
+    let editor =
+        SearchEntry::new(SearchEntryKind::AppCommand, address::TITLE, vec![Action::OpenHistoryEditor]);
     let also = "edit a history, consistency playground, linearization points";
     entries.push(SearchEntry { also, ..editor }.with_description(address::DESCRIPTION));
     entries.extend(state.mode_switch().map(|switch| {
@@ -77,21 +81,10 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
         SearchEntry { also: "moves, manual delivery", ..entry }.with_description(switch.tooltip)
     }));
     entries.extend(state.can_check_orders().then(|| {
-        let open = Action::OpenText(orders::ADDRESS.to_owned());
+        let open = actions::OrderAction::OpenPanel.into();
         let entry = SearchEntry::new(SearchEntryKind::AppCommand, orders::TITLE, vec![open]);
         SearchEntry { also: "model checking, exhaustive search, interleavings", ..entry }
             .with_description(orders::TOOLTIP)
-    }));
-    let is_offered = |info: &&DebugCommandInfo| match info.command {
-        DebugCommand::Step(_) => state.is_debugging() && state.is_program_editable(),
-        DebugCommand::ShowOutput => state.can_debug() && state.program_text().is_some(),
-        _ => state.can_debug(),
-    };
-    entries.extend(DEBUG_COMMANDS.iter().filter(is_offered).map(|info| {
-        let run = Action::OpenText(info.address.to_owned());
-        let entry = SearchEntry::new(SearchEntryKind::AppCommand, info.label, vec![run]);
-        let also = if info.command == DebugCommand::Toggle { "breakpoint, variables" } else { "" };
-        SearchEntry { also, ..entry }.with_description(info.tooltip)
     }));
     for (label, request) in state.picture_menu_entries() {
         let entry = SearchEntry::new(SearchEntryKind::AppCommand, label, vec![Action::Export(request)]);
@@ -118,7 +111,7 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
     entries.extend(lessons::all().iter().flat_map(note_entries));
     entries.extend(crate::problems::practice::problems().iter().map(|problem| {
         SearchEntry::new(
-            SearchEntryKind::Lesson,
+            SearchEntryKind::Problem,
             problem.assignment.title.as_str(),
             vec![problem.open_action()],
         )
@@ -131,8 +124,8 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
         ))
     }));
     entries.extend(lessons::library::project::STAGES.iter().map(|stage| {
-        let open = crate::problems::project::open_stage_action(stage);
-        let entry = SearchEntry::new(SearchEntryKind::Lesson, stage.title, vec![open]);
+        let open = Action::OpenStage(stage.id);
+        let entry = SearchEntry::new(SearchEntryKind::Problem, stage.title, vec![open]);
         SearchEntry { also: "project", ..entry }.with_description(stage.summary)
     }));
     entries.extend(catalog::labs().iter().map(|lab| lab_entry(*lab)));
@@ -152,7 +145,7 @@ pub fn all_entries(state: &State) -> Vec<SearchEntry> {
 /// Appends an entry for each page that no command opens, and for each week of the course.
 fn add_page_entries(entries: &mut Vec<SearchEntry>) {
     let mut add = |page: Page, label: &str, also, description: &str| {
-        let entry = SearchEntry::new(SearchEntryKind::AppCommand, label, vec![page.open_action()]);
+        let entry = SearchEntry::new(SearchEntryKind::Page, label, vec![Action::Navigate(page)]);
         entries.push(SearchEntry { also, ..entry }.with_description(description));
     };
     add(
@@ -229,9 +222,9 @@ fn note_entries(lesson: &'static lessons::Lesson) -> impl Iterator<Item = Search
 /// Otherwise it opens the lab that best demonstrates the term, or the glossary if there is none.
 fn glossary_entry(term: &Term, open_lab: &dyn Lab) -> SearchEntry {
     let (open_action, of) = match term.lab_ids().next().and_then(catalog::lab) {
-        _ if term.lab_ids().any(|id| id == open_lab.about().id) => (Action::Open(None), ""),
+        _ if term.lab_ids().any(|id| id == open_lab.about().id) => (Action::Close, ""),
         Some(lab) => (Action::OpenLab(lab.about().id), lab.about().title),
-        None => (Action::Open(Some(AppPage::Glossary)), ""),
+        None => (Action::Open(Overlay::Glossary), ""),
     };
     let text = downloads::glossary_definition(term.name(), term.definition());
     let mut entry = SearchEntry { of, ..definition_entry(term.name(), text, open_action) };
@@ -262,7 +255,7 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
     };
     // A lab that the shared glossary does not know brings its own terms.
     if !glossary::has_terms_for(about.id) || catalog::LABS.iter().all(|lab| lab.about().id != about.id) {
-        let open_action = if is_open { Action::Open(None) } else { Action::OpenLab(about.id) };
+        let open_action = if is_open { Action::Close } else { Action::OpenLab(about.id) };
         let own = lab
             .glossary()
             .iter()
@@ -277,7 +270,7 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
         }
         let name = guarantees::describe_guarantee(lab, invariant.name);
         let entry = SearchEntry::new(
-            SearchEntryKind::GlossaryTerm,
+            SearchEntryKind::Guarantee,
             name.title,
             open(vec![Action::ShowTab(SidePanelTab::Verdict)]),
         );
@@ -290,11 +283,7 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
         let set = Action::Edit(RunEdit::Parameter(pothole.set.to_owned()));
         let mut actions = open(vec![set, Action::ShowTab(SidePanelTab::ViolationSearch)]);
         if runs_code && !is_open {
-            let language = if about.id == "yours" { "set language=python\n" } else { "" };
-            actions[0] = Action::OpenText(format!(
-                "potholes 1\nlab {} {}\n{language}shown 0s\n",
-                about.id, about.revision
-            ));
+            actions[0] = Action::OpenBuiltInProgram(about.id);
         }
         let entry = SearchEntry::new(SearchEntryKind::Pothole, capitalized(pothole.title), actions);
         let doc = lab

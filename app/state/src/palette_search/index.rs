@@ -105,9 +105,12 @@ impl SearchIndex {
         for (score, entry) in &mut results {
             if !matches!(
                 entry.kind,
-                SearchEntryKind::AppCommand | SearchEntryKind::SelectActor | SearchEntryKind::Fault
+                SearchEntryKind::AppCommand
+                    | SearchEntryKind::Page
+                    | SearchEntryKind::SelectActor
+                    | SearchEntryKind::Fault
             ) {
-                let factor = factors.entry(entry.category_label()).or_insert(1.0_f32);
+                let factor = factors.entry(entry.kind.display_name()).or_insert(1.0_f32);
                 *score *= *factor;
                 *factor = (*factor * REPEATED_KIND_SCORE_FACTOR).max(0.4);
             }
@@ -130,11 +133,10 @@ fn sort_by_score(results: &mut [(f32, &SearchEntry)]) {
 /// Adjusts a match for what the user is after. An action must be asked for in full, so “crash recovery” does not offer to crash a
 /// node. A sentence calls for a lesson, rather than for a setting or a fault that shares its words.
 fn relevance(found: Match, entry: &SearchEntry, is_sentence: bool) -> f32 {
-    let is_action = !entry.is_page()
-        && matches!(
-            entry.kind,
-            SearchEntryKind::AppCommand | SearchEntryKind::SelectActor | SearchEntryKind::Fault
-        );
+    let is_action = matches!(
+        entry.kind,
+        SearchEntryKind::AppCommand | SearchEntryKind::SelectActor | SearchEntryKind::Fault
+    );
     if is_action && found.share < MIN_SHARE_FOR_ACTION {
         return 0.0;
     }
@@ -143,9 +145,8 @@ fn relevance(found: Match, entry: &SearchEntry, is_sentence: bool) -> f32 {
     }
 
     let weight = match entry.kind {
-        SearchEntryKind::Lesson => 1.3,
-        SearchEntryKind::Setting | SearchEntryKind::Pothole => 0.7,
-        _ if entry.is_guarantee() => 0.7,
+        SearchEntryKind::Lesson | SearchEntryKind::Problem => 1.3,
+        SearchEntryKind::Setting | SearchEntryKind::Pothole | SearchEntryKind::Guarantee => 0.7,
         SearchEntryKind::Fault => 0.4,
         _ => 1.0,
     };
@@ -156,23 +157,27 @@ fn relevance(found: Match, entry: &SearchEntry, is_sentence: bool) -> f32 {
 /// label or abbreviates a command. `query_letters` is the query without spaces and punctuation.
 fn ranking_score(score: f32, entry: &SearchEntry, query: &str, query_letters: &str) -> f32 {
     if entry.kind == SearchEntryKind::AppCommand
-        && !entry.is_page()
         && score < INITIALS_MATCH_SCORE
         && matches_initials(query_letters, &entry.label)
     {
         return INITIALS_MATCH_SCORE;
     }
-    let names_a_topic = matches!(entry.kind, SearchEntryKind::GlossaryTerm | SearchEntryKind::Lab);
+    let names_a_topic = matches!(
+        entry.kind,
+        SearchEntryKind::GlossaryTerm | SearchEntryKind::Guarantee | SearchEntryKind::Lab
+    );
     let bonus =
         if !names_a_topic && entry.label.eq_ignore_ascii_case(query) { EXACT_LABEL_BONUS } else { 0.0 };
-    let is_a_detail =
-        matches!(entry.kind, SearchEntryKind::Setting | SearchEntryKind::Pothole) || entry.is_guarantee();
+    let is_a_detail = matches!(
+        entry.kind,
+        SearchEntryKind::Setting | SearchEntryKind::Pothole | SearchEntryKind::Guarantee
+    );
     let weight = match entry.kind {
         _ if is_a_detail && entry.of.is_empty() => 0.85,
         _ if is_a_detail => 0.8,
         SearchEntryKind::SelectActor => 0.9,
         // A week on a topic comes after the topic's own lessons and lab.
-        _ if entry.is_page() => 0.9,
+        SearchEntryKind::Page => 0.9,
         // Each fault is listed once per node, which would crowd out everything else on its topic.
         SearchEntryKind::Fault => 0.75,
         // A run that shows a failure comes just before its definition.

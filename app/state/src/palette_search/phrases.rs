@@ -55,14 +55,14 @@ pub(super) fn searchable_phrases<'a>(
     let mut phrases = WeightedPhrases(vec![
         (&entry.label, NAME_PHRASE_WEIGHT),
         (&entry.description, DESCRIPTION_WEIGHT),
-        (entry.category_label(), CONTEXT_PHRASE_WEIGHT),
+        (entry.kind.display_name(), CONTEXT_PHRASE_WEIGHT),
     ]);
     let lab = catalog::labs().iter().copied().find(|lab| lab.about().title == entry.of).unwrap_or(open_lab);
     match entry.kind {
         SearchEntryKind::FailureGalleryEntry => phrases.add_gallery_failure_phrases(entry),
         SearchEntryKind::Lab => phrases.add_lab_phrases(entry),
-        SearchEntryKind::Lesson => phrases.add_lesson_phrases(entry),
-        SearchEntryKind::GlossaryTerm if entry.is_guarantee() => phrases.add_guarantee_phrases(entry, lab),
+        SearchEntryKind::Lesson | SearchEntryKind::Problem => phrases.add_lesson_phrases(entry),
+        SearchEntryKind::Guarantee => phrases.add_guarantee_phrases(entry, lab),
         SearchEntryKind::GlossaryTerm => phrases.add_glossary_term_phrases(entry),
         SearchEntryKind::Setting | SearchEntryKind::Pothole => phrases.add_setting_phrases(entry, lab),
         SearchEntryKind::Fault => {
@@ -72,6 +72,7 @@ pub(super) fn searchable_phrases<'a>(
         SearchEntryKind::Link
         | SearchEntryKind::TypedCommand
         | SearchEntryKind::AppCommand
+        | SearchEntryKind::Page
         | SearchEntryKind::SelectActor => {
             phrases.add_phrases(entry.also.split(", "), NAME_PHRASE_WEIGHT);
         }

@@ -1,6 +1,7 @@
 //! Tests of search: realistic queries find fitting results, and every kind of result opens.
 
-use actions::{AppPage, LessonAction, Selection};
+use actions::Page;
+use actions::{LessonAction, Overlay, Selection};
 use sim::names::NameKind;
 
 use super::*;
@@ -23,7 +24,7 @@ fn search() -> impl Fn(&str) -> Vec<SearchEntry> {
 /// The state after choosing an entry on the home page.
 fn choose(entry: &SearchEntry) -> State {
     let mut state = state();
-    state.apply_action(Action::Open(Some(AppPage::Home)));
+    state.apply_action(Action::Navigate(Page::Home));
     match entry.chosen.clone() {
         SearchEntryAction::Does(actions) => actions.into_iter().for_each(|action| state.apply_action(action)),
         SearchEntryAction::Opens(text) => state.apply_action(Action::OpenText(text)),
@@ -38,7 +39,7 @@ fn is(entry: &SearchEntry, result: &str) -> bool {
         (("lab", id), SearchEntryKind::Lab, [Action::OpenLab(lab)]) => *lab == id,
         (("lesson", id), _, [Action::Lesson(LessonAction::Begin(lesson))]) => lesson == id,
         (("failure", part), SearchEntryKind::FailureGalleryEntry, _) => entry.label.contains(part),
-        (("term", name), SearchEntryKind::GlossaryTerm, _) => entry.label == name && !entry.is_guarantee(),
+        (("term", name), SearchEntryKind::GlossaryTerm, _) => entry.label == name,
         (("command", id), SearchEntryKind::AppCommand, [Action::Menu(key)]) => key.entry().id == id,
         (("page", address), _, [Action::OpenText(link)]) => link.strip_prefix('#') == Some(address),
         (("problem", id), _, _) => entry.problem().is_some_and(|problem| problem.id == id),
@@ -47,7 +48,7 @@ fn is(entry: &SearchEntry, result: &str) -> bool {
 }
 
 fn first_three(found: &[SearchEntry]) -> Vec<String> {
-    found.iter().take(3).map(|entry| format!("{}: {}", entry.category_label(), entry.label)).collect()
+    found.iter().take(3).map(|entry| format!("{}: {}", entry.kind.display_name(), entry.label)).collect()
 }
 
 #[test]
@@ -226,7 +227,7 @@ fn settings_potholes_and_guarantees_are_found_by_title_alias_and_id() {
         for query in [&title, names.alias_or_id(kind, id), id] {
             let found = search(query);
             let fits = |entry: &SearchEntry| {
-                entry.label == title && entry.category_label() == category && entry.of.is_empty()
+                entry.label == title && entry.kind.display_name() == category && entry.of.is_empty()
             };
             assert!(found.iter().take(5).any(fits), "{query}: {:?}", first_three(&found));
         }
@@ -237,7 +238,7 @@ fn settings_potholes_and_guarantees_are_found_by_title_alias_and_id() {
 fn every_kind_of_hit_opens() {
     let search = search();
     let hit = |query: &str, category: &str| {
-        let entry = search(query).into_iter().find(|entry| entry.category_label() == category);
+        let entry = search(query).into_iter().find(|entry| entry.kind.display_name() == category);
         let state = choose(&entry.unwrap_or_else(|| panic!("{query} finds no {category}")));
         assert!(state.page.is_none() || state.overlay.is_some(), "{query}: the {category} stays at home");
         state
@@ -270,7 +271,7 @@ fn every_kind_of_hit_opens() {
         state().playback.run(),
         "a term of the open lab keeps the run"
     );
-    assert_eq!(hit("sweep", "Glossary").overlay, Some(AppPage::Glossary));
+    assert_eq!(hit("sweep", "Glossary").overlay, Some(Overlay::Glossary));
     assert!(all_entries(&state()).iter().all(|entry| !entry.actions_when_chosen().is_empty()));
 }
 

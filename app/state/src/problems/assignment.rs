@@ -2,7 +2,7 @@
 //!
 //! The run is graded exactly as the teacher's command line grades it, but incrementally, with a little work in each frame.
 
-use actions::{AppPage, CHARTS_TAB_ID, MESSAGES_TAB_ID, ProblemAction, SidePanelTab};
+use actions::{CHARTS_TAB_ID, MESSAGES_TAB_ID, Overlay, ProblemAction, SidePanelTab};
 use lessons::Assignment;
 use lessons::assignment::Grader;
 use lessons::assignment::format::scheme::{MESSAGES_FIGURE, Scheme};
@@ -14,13 +14,13 @@ use sim::{ProgramSource, RunPosition};
 use super::attempt::Attempt;
 use super::choices::WorkTracker;
 use super::handout::{self, Block};
-use super::practice::ProblemKind;
 use super::record::Fact;
 use super::test_suite::{DebuggedFailure, TestSuite};
 use crate::State;
 use crate::failures::run_summary::RunOrigin;
 pub use crate::links::assignment_params::assignment_link_params;
 use crate::storage::saved_state::SavedState;
+use actions::ProblemKind;
 
 /// The number of simulation events that the assignment grader may process per frame.
 const GRADING_EVENTS_PER_FRAME: u64 = 20_000;
@@ -360,7 +360,7 @@ impl State {
     /// Shows the open assignment's instructions or debrief: in a dialog, or on the problem page if it has one.
     pub(crate) fn show_assignment_task(&mut self) {
         self.pause_playback();
-        self.overlay = Some(AppPage::AssignmentInstructions);
+        self.overlay = Some(Overlay::AssignmentInstructions);
         let open = self.assignment.as_mut().filter(|open| !open.needs_student());
         if let Some(attempt) = open.and_then(|open| open.attempt.as_mut()) {
             (attempt.is_run_shown, self.overlay) = (false, None);
@@ -446,7 +446,7 @@ impl State {
             }
             self.is_selected_by_user = false;
             self.show_assignment_task();
-        } else if done && self.overlay != Some(AppPage::SubmitAssignment) {
+        } else if done && self.overlay != Some(Overlay::SubmitAssignment) {
             let message = match open.unanswered_count() {
                 _ if open.shows_outside_work() => "The work in this link passes",
                 0 if open.stage().is_some() => "Stage complete. Your program passes every test",

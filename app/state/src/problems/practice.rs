@@ -8,65 +8,13 @@ use std::sync::OnceLock;
 use actions::Action;
 use lessons::Assignment;
 use lessons::assignment::format::practice::{Practice, built_in_problems};
-use lessons::assignment::format::scheme::Scheme;
 use run::Run;
 use sim::Command;
 
 use crate::downloads;
 use crate::links::assignment_params::assignment_link_params;
 use crate::storage::saved_state::SavedState;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum ProblemKind {
-    Puzzle,
-    FindTheBug,
-    Incident,
-    Brief,
-}
-
-impl ProblemKind {
-    pub const ALL: [Self; 4] = [Self::Puzzle, Self::FindTheBug, Self::Incident, Self::Brief];
-
-    pub fn of(assignment: &Assignment, scheme: &Scheme) -> Self {
-        match (scheme.incident.is_defined(), scheme.scenarios.all().is_empty()) {
-            (true, _) => Self::Incident,
-            (false, false) => Self::Brief,
-            (false, true) if assignment.survives > 0 || !scheme.tests.is_empty() => Self::FindTheBug,
-            (false, true) => Self::Puzzle,
-        }
-    }
-
-    pub fn title(self) -> &'static str {
-        match self {
-            Self::Puzzle => "Break it",
-            Self::FindTheBug => "Find the bug",
-            Self::Incident => "On call",
-            Self::Brief => "Design it",
-        }
-    }
-
-    pub fn noun(self) -> &'static str {
-        match self {
-            Self::Puzzle => "puzzle",
-            Self::FindTheBug => "debugging",
-            Self::Incident => "incident",
-            Self::Brief => "design brief",
-        }
-    }
-
-    pub fn description(self) -> &'static str {
-        match self {
-            Self::Puzzle => {
-                "Cause a failure with as few commands as you can. Under “Be the network”, you deliver each message yourself."
-            }
-            Self::FindTheBug => "Repair a Python program until it passes every trial.",
-            Self::Incident => {
-                "Diagnose an outage from its charts and logs, and keep it from happening again."
-            }
-            Self::Brief => "Choose settings that meet a customer's requirements, whatever fails.",
-        }
-    }
-}
+use actions::ProblemKind;
 
 pub struct Problem {
     /// The file's name, without its extension.
@@ -93,7 +41,7 @@ impl Problem {
     }
 
     pub fn open_action(&self) -> Action {
-        start_action(&self.assignment)
+        Action::OpenProblem(self.id)
     }
 }
 
@@ -184,7 +132,7 @@ impl SavedState {
 mod tests {
     use super::*;
     use crate::State;
-    use actions::{AppPage, ProblemAction};
+    use actions::{Overlay, ProblemAction};
     use lessons::assignment::Grader;
     use lessons::assignment::audit::{DesignRole, check_designs, check_solvable};
     use lessons::assignment::format::practice::built_in_text;
@@ -214,7 +162,7 @@ mod tests {
         );
         state.apply_action(start_action(&Assignment::parse("problem.md", &text).unwrap()));
         assert_eq!(state.playback.run().seed, given.seed + seed_offset);
-        state.apply_action(Action::Open(None));
+        state.apply_action(Action::Close);
         for (index, timed) in
             (0..).zip(solution.commands.iter().filter(|timed| !given.commands.contains(timed)))
         {
@@ -258,7 +206,7 @@ mod tests {
                 let result = (state.saved.best_score(&problem.assignment), state.overlay);
                 assert_eq!(
                     result,
-                    (problem.practice.par, Some(AppPage::AssignmentInstructions)),
+                    (problem.practice.par, Some(Overlay::AssignmentInstructions)),
                     "{}, seed +{seed}: {:?}\n{}",
                     problem.assignment.title,
                     state.assignment.as_ref().map(|open| open.unmet_requirements()),
@@ -325,7 +273,7 @@ mod tests {
         state.open_assignment(
             Assignment::parse("p.md", &text.replace("> self.limit", ">= self.limit")).unwrap(),
         );
-        state.apply_action(Action::Open(None));
+        state.apply_action(Action::Close);
         actions::BREAK_IT.into_iter().for_each(|action| state.apply_action(action));
         while state.search.is_running() {
             state.tick(0.1);

@@ -4,7 +4,6 @@
 
 use std::sync::OnceLock;
 
-use actions::Action;
 use lessons::Assignment;
 use lessons::library::project::{STAGES, Stage};
 use sim::lab::code::files::{self, FilesError, ProgramFile};
@@ -36,10 +35,6 @@ pub struct CarriedFiles {
     pub from: &'static Stage,
     pub names: Vec<String>,
     pub(super) program: String,
-}
-
-pub fn open_stage_action(stage: &Stage) -> Action {
-    Action::OpenText(format!("#stage={}", stage.id))
 }
 
 /// The stage as an assignment, which is parsed on first use. It is `None` until the web app has downloaded the text.
@@ -161,11 +156,12 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use actions::Action;
     use actions::WorkAction;
 
     fn open(state: &mut State, id: &str) -> &'static Stage {
         let stage = lessons::library::project::find(id).unwrap();
-        state.apply_action(open_stage_action(stage));
+        state.apply_action(Action::OpenStage(stage.id));
         assert_eq!(state.assignment.as_ref().and_then(ActiveAssignment::stage), Some(stage));
         stage
     }

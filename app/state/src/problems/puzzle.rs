@@ -1,6 +1,6 @@
 //! Playing a "break it" puzzle: the commands that it offers, and the ways in which an attempt fails.
 
-use actions::{Action, AppPage};
+use actions::{Action, Overlay};
 use lessons::assignment::fault_count;
 use sim::{Command, RunPosition, Span, TimedCommand};
 
@@ -53,7 +53,7 @@ impl State {
     pub fn wait_a_second_actions(&self) -> impl Iterator<Item = Action> + use<> {
         let then = self.playback.shown_moment().at + Span::secs(1);
         let result =
-            (then >= self.playback.run().end).then_some(Action::Open(Some(AppPage::AssignmentInstructions)));
+            (then >= self.playback.run().end).then_some(Action::Open(Overlay::AssignmentInstructions));
         std::iter::once(Action::Seek(RunPosition::end_of(then))).chain(result)
     }
 
@@ -87,7 +87,7 @@ mod tests {
 
     fn started(id: &str) -> State {
         let mut state = State::at_welcome_screen(SavedState::default());
-        for action in [Action::Pace(16.0), find(id).unwrap().open_action(), Action::Open(None)] {
+        for action in [Action::Pace(16.0), find(id).unwrap().open_action(), Action::Close] {
             state.apply_action(action);
             state.run_frames_until_idle();
         }
@@ -168,7 +168,7 @@ mod tests {
         while state.tick(0.1) {}
         assert_eq!(
             (state.is_puzzle_out_of_time(), state.overlay),
-            (true, Some(AppPage::AssignmentInstructions))
+            (true, Some(Overlay::AssignmentInstructions))
         );
         issue(&mut state, "pause n1");
         assert!(state.playback.run().commands.is_empty());

@@ -1,6 +1,6 @@
 //! Runs the open assignment's named tests on the program in the editor, saves their results and opens their failures.
 
-use actions::{Answer, AppPage, Selection, TestAction};
+use actions::{Answer, Overlay, Selection, TestAction};
 use lessons::assignment::judge::test_result::{TestFailure, TestResult};
 use sim::ProgramSource;
 
@@ -127,7 +127,7 @@ impl State {
         self.follow_edits();
         let Some(open) = &mut self.assignment else { return (false, false) };
         let Some(suite) = &mut open.suite else { return (false, false) };
-        if self.overlay == Some(AppPage::SubmitAssignment) {
+        if self.overlay == Some(Overlay::SubmitAssignment) {
             suite.untested().into_iter().for_each(|index| suite.enqueue(index));
         }
         let was_passed = suite.is_passed();

@@ -1,8 +1,8 @@
 //! The browser's history, as the app sees it. Each run that is opened has an entry, and so has each page that covers a run.
 
 use crate::State;
-use crate::history_editor::address as editor_address;
-use crate::pages::address::Page;
+use actions::Action;
+use actions::Page;
 
 /// What one entry of the browser's history shows.
 #[derive(Clone, Copy, PartialEq)]
@@ -99,7 +99,7 @@ impl State {
                 self.toasts.replace_messages(String::new());
                 self.show_page(page);
             }
-            View::HistoryEditor => self.apply_action(editor_address::open_action()),
+            View::HistoryEditor => self.apply_action(Action::OpenHistoryEditor),
         }
 
         let shown = self.shown_browser_entry();
@@ -130,11 +130,11 @@ mod tests {
     #[test]
     fn back_and_forward_visit_every_page_and_run() {
         let mut state = after([
-            Page::LESSONS.open_action(),
-            Page::Labs.open_action(),
+            Action::Navigate(Page::LESSONS),
+            Action::Navigate(Page::Labs),
             Action::OpenLab("paxos"),
-            editor_address::open_action(),
-            Page::Project.open_action(),
+            Action::OpenHistoryEditor,
+            Action::Navigate(Page::Project),
         ]);
         assert_eq!(state.browser_entry_index(), 5);
 
@@ -154,7 +154,7 @@ mod tests {
         }
 
         // A new page replaces the entries ahead.
-        state.apply_action(Page::Failures.open_action());
+        state.apply_action(Action::Navigate(Page::Failures));
         assert_eq!(state.browser_entry_index(), 4);
         assert!(!state.go_to_browser_entry(5));
     }
@@ -168,10 +168,10 @@ mod tests {
 
     #[test]
     fn the_previous_entry_has_a_link() {
-        let state = after([Page::Labs.open_action(), Action::OpenLab("paxos")]);
+        let state = after([Action::Navigate(Page::Labs), Action::OpenLab("paxos")]);
         assert_eq!(state.previous_browser_entry_link().as_deref(), Some("labs"));
 
-        let state = after([Action::OpenLab("paxos"), Page::Labs.open_action()]);
+        let state = after([Action::OpenLab("paxos"), Action::Navigate(Page::Labs)]);
         assert_eq!(state.previous_browser_entry_link(), Some(state.playback.shareable_link()));
     }
 }

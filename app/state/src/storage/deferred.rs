@@ -84,6 +84,7 @@ impl State {
             Action::Lesson(_) => "lesson",
             Action::OpenText(link) if is_linked_lesson_awaiting_download(link) => "lesson",
             Action::OpenText(link) if leads_to_editor(link) => "editor",
+            Action::OpenHistoryEditor => "editor",
             Action::Do(_) => "board",
             _ => "lab",
         };

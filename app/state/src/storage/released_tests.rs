@@ -30,7 +30,7 @@ fn restart(saved: SavedState, link: Option<&str>) -> State {
     if let Some(link) = link {
         state.open_startup_link(link, true);
     }
-    state.apply_action(Action::Open(None));
+    state.apply_action(Action::Close);
     state.run_frames_until_idle();
     state
 }

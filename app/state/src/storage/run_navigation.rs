@@ -13,11 +13,11 @@ use super::saved_state::PanelLayout;
 use crate::learning::lesson::ActiveLesson;
 use crate::links::lab_address;
 use crate::links::link_params::ParsedLinkParams;
-use crate::pages::address::Page;
 use crate::programs::linked_work::LinkedWork;
 use crate::workbench::narration::NarrationState;
 use crate::workbench::playback_speed::PlaybackDirection;
 use crate::{AppShellRequest, State};
+use actions::Page;
 
 /// A run that the user has navigated away from, kept so that Back or Forward can restore it with its branches, playback position,
 /// lesson and layout.

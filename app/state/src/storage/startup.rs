@@ -1,6 +1,6 @@
 //! The state at startup, which is restored from the last visit, and what is saved for the next one.
 
-use actions::AppPage;
+use actions::Page;
 use run::Playback;
 
 use super::saved_state::{self, SavedState};
@@ -17,7 +17,7 @@ impl State {
             return State::at_welcome_screen(saved);
         }
         let mut state = State::restore_last_visit(saved);
-        state.page = (!state.is_welcome_screen()).then_some(AppPage::Home);
+        state.page = (!state.is_welcome_screen()).then_some(Page::Home);
         state
     }
 

@@ -330,6 +330,6 @@ fn a_lesson_does_not_inherit_the_debugger() {
 fn an_incident_has_no_debugger() {
     let mut window = harness(LAPTOP, problem("incident-missing-list-entry"));
     press(&mut window, Modifiers::SHIFT, Key::D);
-    apply(&mut window, Action::OpenText("#debugger/toggle".to_owned()));
+    apply(&mut window, Action::Menu(MenuCommand::ToggleDebugger));
     assert!(!is_debugging(&window) && window.query_by_role_and_label(Role::Tab, "Disk").is_none());
 }

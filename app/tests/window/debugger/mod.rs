@@ -22,6 +22,6 @@ pub fn problem(id: &str) -> State {
     let text = lessons::assignment::format::practice::built_in_text(id).unwrap();
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(lessons::Assignment::parse("problem.md", text).unwrap());
-    state.apply_action(Action::Open(None));
+    state.apply_action(Action::Close);
     state
 }

@@ -50,7 +50,7 @@ pub(crate) fn refresh_backup(state: &State, action: &mut Action) {
 mod tests {
     use super::*;
     use crate::files::persistence::tests::Shelf;
-    use actions::AppPage;
+    use actions::Overlay;
     use state::storage::saved_state::SavedState;
 
     fn newcomer() -> State {
@@ -72,7 +72,7 @@ mod tests {
         programmer.save_program_draft("# mine");
         for mut state in [reader, winner, programmer] {
             assert!(wants_persistent_storage(&state));
-            state.overlay = Some(AppPage::AssignmentInstructions);
+            state.overlay = Some(Overlay::AssignmentInstructions);
             assert!(!wants_persistent_storage(&state));
             (state.overlay, state.stage) = (None, WindowLayoutMode::Embedded);
             assert!(!wants_persistent_storage(&state));

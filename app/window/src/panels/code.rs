@@ -14,7 +14,7 @@ mod typeahead;
 use actions::icon::Icon;
 use actions::text_format::format_count_with_noun;
 use actions::verdict::Verdict;
-use actions::{Action, InternalAction, RunEdit, SidePanelTab, ViolationSearchAction, WorkAction};
+use actions::{Action, RunEdit, SidePanelTab, ViolationSearchAction, WorkAction};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::code::EditorRequest;
 use drawing::widgets::{self, CodeEditor};
@@ -165,7 +165,7 @@ impl ProgramPanel {
                 ui.label(sim::kit::capitalized(reason));
             }
             if is_phone_layout {
-                show_debug_button(ui, state);
+                show_debug_button(ui, state, actions);
             }
             return;
         }
@@ -189,12 +189,12 @@ impl ProgramPanel {
             show_title_row(ui, state, title, language, is_phone_layout, actions);
         }
         if state.is_work_from_link() && !linked_work::has_bar(state) {
-            linked_work::show_notice(ui, state);
+            linked_work::show_notice(ui, state, actions);
         }
         let mut request = None;
         ui.horizontal(|ui| {
             if can_step {
-                stepping::show_buttons(ui, state);
+                stepping::show_buttons(ui, actions);
             }
             let is_narrow = can_step && ui.available_width() < MIN_WIDTH_FOR_ALL_BUTTONS;
             request = show_program_run_buttons(ui, &buffer, is_narrow);
@@ -203,7 +203,7 @@ impl ProgramPanel {
                 Popup::menu(&more).show(|ui| {
                     widgets::show_scrollable_menu(ui, &more, |ui| {
                         if can_step {
-                            stepping::show_menu_entries(ui, state);
+                            stepping::show_menu_entries(ui, state, actions);
                         }
                         if is_narrow && buffer.is_modified() {
                             request = ui.button("Test").clicked().then_some(EditorButtonAction::TestProgram);
@@ -281,7 +281,7 @@ impl ProgramPanel {
                 actions.extend(search.map(Action::Search));
             }
             EditorButtonAction::DiscardChanges => {
-                state.queued_actions.push(InternalAction::Work(WorkAction::DiscardEdits));
+                actions.push(Action::Work(WorkAction::DiscardEdits));
             }
             EditorButtonAction::SaveToFile => {
                 let language = Language::detect(&buffer.text).unwrap_or_else(|| state.program_language());
@@ -493,7 +493,7 @@ impl ProgramPanel {
                 });
             }
             if let Some(response) = &response_here {
-                response.show(ui, state);
+                response.show(ui, state, actions);
             }
             if !status.is_empty() {
                 let label = ui.label(status);

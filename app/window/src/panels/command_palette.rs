@@ -3,7 +3,7 @@
 
 use actions::Action;
 use actions::within::Within;
-use drawing::shortcuts::{debug_shortcut_label, shortcut_label};
+use drawing::shortcuts::shortcut_label;
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, SearchResultRow};
 use eframe::egui::{Align2, Area, Event, Id, Key, Modal, Modifiers, ScrollArea, Ui, vec2};
@@ -183,16 +183,13 @@ pub(super) fn announce(ui: &Ui, response: &eframe::egui::Response) {
 
 fn show_result_row(ui: &mut Ui, entry: &SearchEntry, is_highlighted: bool) -> eframe::egui::Response {
     let kind = match entry.of {
-        "" => entry.category_label().to_owned(),
-        lab => format!("{} · {lab}", entry.category_label()),
+        "" => entry.kind.display_name().to_owned(),
+        lab => format!("{} · {lab}", entry.kind.display_name()),
     };
-    let key = entry.key.map(|key| shortcut_label(ui.ctx(), key));
-    let key = key
-        .or_else(|| Some(debug_shortcut_label(ui.ctx(), entry.debug_command()?.command)))
-        .unwrap_or_default();
+    let key = entry.key.map(|key| shortcut_label(ui.ctx(), key)).unwrap_or_default();
     // Show a term's whole definition, but only the start of other descriptions.
     let lines = match entry.kind {
-        SearchEntryKind::GlossaryTerm => usize::MAX,
+        SearchEntryKind::GlossaryTerm | SearchEntryKind::Guarantee => usize::MAX,
         _ => MAX_DESCRIPTION_LINES,
     };
     let (label, told) = (entry.label.as_str(), entry.description.as_str());

@@ -1,11 +1,12 @@
 //! The top bar: the lab menu, the verdict, search and sharing. It also has the playback controls, which other bars use.
 
+use actions::Page;
 use actions::command::MenuCommand;
 use actions::icon::Icon;
 use actions::verdict::Verdict;
-use actions::{Action, AppPage, DebugAction, DebugCommandInfo, Selection, SidePanelTab, orders};
+use actions::{Action, Overlay, Selection, SidePanelTab, orders};
 use drawing::icons;
-use drawing::shortcuts::{debug_shortcut_label, shortcut_label};
+use drawing::shortcuts::shortcut_label;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets;
 use eframe::egui::text::LayoutJob;
@@ -63,7 +64,7 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
             }
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 show_icon_buttons(ui, state, bar_width, actions);
-                scene_bar::show_return_button(ui, state, bar_width > MIN_WIDTH_FOR_APP_NAME);
+                scene_bar::show_return_button(ui, state, bar_width > MIN_WIDTH_FOR_APP_NAME, actions);
                 if state.is_headline_shown() {
                     show_verdict_badge(ui, state, ui.available_width() > 240.0, actions);
                 }
@@ -74,7 +75,7 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let assignment = state.assignment.as_ref().filter(|_| has_room_for_assignment(ui, state));
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             show_icon_buttons(ui, state, bar_width, actions);
-            show_debug_button(ui, state);
+            show_debug_button(ui, state, actions);
             if mode_switch::is_in_top_bar(ui) && !state.is_board_shown() {
                 mode_switch::show_button(ui, state, actions);
             }
@@ -84,10 +85,11 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
                     state,
                     (state.lesson.is_some() || state.playback.is_taking_moves())
                         && bar_width > MIN_WIDTH_FOR_APP_NAME,
+                    actions,
                 );
             } else if !state.is_story_beside_picture() {
                 // Otherwise the story has a link to its diagram.
-                scene_bar::show_return_button(ui, state, true);
+                scene_bar::show_return_button(ui, state, true, actions);
             }
             if state.is_headline_shown() {
                 ui.add_space(spacing::TIGHT_GAP);
@@ -105,16 +107,16 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
 }
 
 /// Shows the button that opens and closes the debugger. A lesson has it only where there is a program to debug.
-fn show_debug_button(ui: &mut Ui, state: &State) {
+fn show_debug_button(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let is_relevant = state.lesson.is_none() || state.has_editor() || state.is_debugging();
     if !is_relevant || !state.can_debug() {
         return;
     }
-    let info = DebugCommandInfo::TOGGLE;
-    let tooltip = format!("{} ({})", info.tooltip, debug_shortcut_label(ui.ctx(), info.command));
+    let command = MenuCommand::ToggleDebugger;
+    let tooltip = format!("{} ({})", command.entry().tooltip, shortcut_label(ui.ctx(), command));
     if widgets::Button::secondary("Debug").selected(state.is_debugging()).tooltip(&tooltip).show(ui).clicked()
     {
-        state.queued_actions.push(DebugAction::Run(info.command));
+        actions.push(Action::Menu(command));
     }
 }
 
@@ -124,7 +126,7 @@ pub fn show_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         if state.has_left_scene() {
             // The button takes the logo's place and its margins, because the title has no width to spare.
             ui.add_space(-12.0);
-            scene_bar::show_return_button(ui, state, false);
+            scene_bar::show_return_button(ui, state, false, actions);
             ui.add_space(-spacing::TIGHT_GAP);
         } else {
             show_logo(ui, state.is_welcome_screen(), actions);
@@ -230,7 +232,7 @@ pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Ac
             let menu = widgets::icon_button(ui, Icon::Menu, "Menu", "");
             attach_phone_menu(&menu, Some(state), actions);
             if state.has_left_scene() {
-                scene_bar::show_return_button(ui, state, false);
+                scene_bar::show_return_button(ui, state, false, actions);
             }
             show_compact_verdict_badge(ui, state, actions);
             if let Some(open) = &state.lesson {
@@ -251,9 +253,8 @@ fn attach_phone_menu(button: &Response, state: Option<&State>, actions: &mut Vec
         widgets::show_scrollable_menu(ui, button, |ui| {
             for key in MENU_COMMANDS {
                 // Only a phone has this menu, and its top bar has no room for the button.
-                if *key == MenuCommand::EditProgram && ui.button(DebugCommandInfo::TOGGLE.label).clicked() {
-                    actions.push(Action::OpenText(DebugCommandInfo::TOGGLE.address.to_owned()));
-                    ui.close();
+                if *key == MenuCommand::EditProgram {
+                    show_menu_entry(ui, MenuCommand::ToggleDebugger, actions);
                 }
                 show_menu_entry(ui, *key, actions);
                 if let Some(state) = state.filter(|_| *key == MenuCommand::Export) {
@@ -279,12 +280,12 @@ fn show_menu_entry(ui: &mut Ui, key: MenuCommand, actions: &mut Vec<Action>) {
     if key == MenuCommand::SendRequest {
         mode_switch::show_menu_entry(ui, actions);
         if ui.button(orders::TITLE).clicked() {
-            actions.push(Action::OpenText(orders::ADDRESS.to_owned()));
+            actions.push(actions::OrderAction::OpenPanel.into());
             ui.close();
         }
     }
     if key == MenuCommand::BrowseLabs && ui.button("Practice").clicked() {
-        actions.push(state::pages::address::Page::PRACTICE.open_action());
+        actions.push(Action::Navigate(actions::Page::PRACTICE));
         ui.close();
     }
     let text =
@@ -360,7 +361,7 @@ pub fn show_logo(ui: &mut Ui, shows_app_name: bool, actions: &mut Vec<Action>) {
         ui.painter().galley(eframe::egui::pos2(left, top), galley, palette.text);
     }
     if widgets::with_tooltip(response, "Home", &shortcut_label(ui.ctx(), MenuCommand::GoHome)).clicked() {
-        actions.push(Action::Open(Some(AppPage::Home)));
+        actions.push(Action::Navigate(Page::Home));
     }
     ui.add_space(spacing::STANDARD_GAP);
 }
@@ -558,7 +559,7 @@ fn details_action(state: &State, verdict: Verdict) -> Action {
         Some(harm) => harm.is_failure() && state.is_puzzle_goal_unmet(),
     };
     match is_about_task {
-        true => Action::Open(Some(AppPage::AssignmentInstructions)),
+        true => Action::Open(Overlay::AssignmentInstructions),
         false => Action::ShowTab(SidePanelTab::Verdict),
     }
 }

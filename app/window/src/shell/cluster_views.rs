@@ -136,7 +136,7 @@ pub(crate) fn view_ui(
             state.allows_free_dragging() && !drawing::raster::is_export(ui.ctx());
         actions.extend(widgets.overview_tab.show(ui, &state.playback, tabs, &state.selection));
         if let Some(drag) = widgets.overview_tab.take_drag() {
-            state.queued_actions.push(drag);
+            actions.push(Action::Drag(drag));
         }
         widgets.timeline.picture_period = widgets.overview_tab.period;
     } else if state.active_view_id() == MESSAGES_TAB_ID {

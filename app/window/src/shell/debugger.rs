@@ -1,9 +1,10 @@
 //! The debugger's layout: the cluster, the answer to the current question, the values and the code. Where they do not all fit, some
 //! share an area as tabs.
 
+use actions::command::MenuCommand;
 use actions::icon::Icon;
 use actions::within::Within;
-use actions::{Action, Answer, DebugAction, DebugCommand, Pane, SidePanelTab};
+use actions::{Action, Answer, DebugAction, Pane, SidePanelTab};
 use drawing::diagram::DiagramView;
 use drawing::theme::{self, spacing};
 use drawing::widgets;
@@ -225,7 +226,7 @@ impl App {
                 let close = close.with_min_x(close.right() - close.height());
                 with_clipped_ui(ui, close, "close", |ui| {
                     if widgets::icon_button(ui, Icon::Close, "Close the debugger", "").clicked() {
-                        self.state.queued_actions.push(DebugAction::Run(DebugCommand::Toggle));
+                        actions.push(Action::Menu(MenuCommand::ToggleDebugger));
                     }
                 });
             }
@@ -271,7 +272,7 @@ impl App {
                 head.shrink2(vec2(PANE_MARGIN, 0.0)),
                 &format!("{:?} tabs", panes[0]),
                 |ui| {
-                    tabs_ui(ui, state, &tabs, active, has_toggle);
+                    tabs_ui(ui, state, &tabs, active, has_toggle, actions);
                 },
             );
         }
@@ -331,10 +332,10 @@ impl App {
                     }
                 });
             }
-            Answer::Stack => stack::show(ui, state),
+            Answer::Stack => stack::show(ui, state, actions),
             Answer::History => panes.values.show_history(ui, state, actions),
-            Answer::Origin => panes.origin.show(ui, state),
-            Answer::LineRuns => panes.line_runs.show(ui, state),
+            Answer::Origin => panes.origin.show(ui, state, actions),
+            Answer::LineRuns => panes.line_runs.show(ui, state, actions),
             Answer::Panel(tab) => {
                 scrollable_tab_ui(ui, (tab, run), |ui| self.side_panel_tab_ui(ui, tab, actions))
             }
@@ -346,7 +347,14 @@ fn tab_row_height(ui: &Ui) -> f32 {
     theme::control_height(ui) + spacing::TIGHT_GAP
 }
 
-fn tabs_ui(ui: &mut Ui, state: &State, tabs: &[Tab], active: Tab, has_toggle: bool) {
+fn tabs_ui(
+    ui: &mut Ui,
+    state: &State,
+    tabs: &[Tab],
+    active: Tab,
+    has_toggle: bool,
+    actions: &mut Vec<Action>,
+) {
     let titles: Vec<&str> = tabs.iter().map(|tab| tab.title(state)).collect();
     let active = tabs.iter().position(|tab| *tab == active).unwrap_or_default();
     ui.add_space(spacing::TIGHT_GAP / 2.0);
@@ -362,9 +370,9 @@ fn tabs_ui(ui: &mut Ui, state: &State, tabs: &[Tab], active: Tab, has_toggle: bo
     let (bar, toggle) = row.split_left_right_at_x(row.right() - if has_toggle { toggle_width } else { 0.0 });
     if let Some(index) = widgets::tab_bar(&mut ui.new_child(UiBuilder::new().max_rect(bar)), &titles, active)
     {
-        state.queued_actions.push(match tabs[index] {
-            Tab::Pane(pane) => DebugAction::BringToFront(pane),
-            Tab::Answer(answer) => DebugAction::Show(answer),
+        actions.push(match tabs[index] {
+            Tab::Pane(pane) => DebugAction::BringToFront(pane).into(),
+            Tab::Answer(answer) => DebugAction::Show(answer).into(),
         });
     }
     if has_toggle {
@@ -376,7 +384,7 @@ fn tabs_ui(ui: &mut Ui, state: &State, tabs: &[Tab], active: Tab, has_toggle: bo
             false => widgets::icon_button(ui, icon, &name, ""),
         };
         if toggle.clicked() {
-            state.queued_actions.push(DebugAction::ToggleLargeAnswer);
+            actions.push(DebugAction::ToggleLargeAnswer.into());
         }
     }
 }

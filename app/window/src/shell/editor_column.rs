@@ -220,7 +220,8 @@ impl App {
                 | ViolationSearchAction::OpenFoundRun,
             )
             | Action::Lesson(_)
-            | Action::Open(Some(_))
+            | Action::Navigate(_)
+            | Action::Open(_)
             | Action::Menu(
                 MenuCommand::GoHome
                 | MenuCommand::BrowseLabs

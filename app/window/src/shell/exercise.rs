@@ -30,10 +30,10 @@ impl App {
         column
             .frame(theme::panel_frame(ui).inner_margin(TEXT_MARGIN))
             .show(ui, |ui| self.lesson_column_ui(ui, actions));
-        self.exercise_stage_ui(ui);
+        self.exercise_stage_ui(ui, actions);
     }
 
-    pub(super) fn exercise_stage_ui(&self, ui: &mut Ui) {
+    pub(super) fn exercise_stage_ui(&self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let (Some(open), Some(shown)) = (&self.state.lesson, self.state.shown_exercise()) else { return };
         CentralPanel::default().frame(theme::canvas_background_frame(ui).inner_margin(MARGIN)).show(
             ui,
@@ -46,7 +46,7 @@ impl App {
                             ui.add_space((ui.available_width() - width) / 2.0);
                             ui.vertical(|ui| {
                                 ui.set_max_width(width);
-                                exercise::show(ui, shown, &self.state.queued_actions);
+                                exercise::show(ui, shown, actions);
                             });
                         });
                     },

@@ -20,7 +20,7 @@ impl App {
     pub(super) fn history_editor_layout_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) {
         let is_phone = WidthClass::from_width(ui.available_width()) == WidthClass::Phone;
         if self.state.shown_history_page().is_some() {
-            history_editor::page::show_bar(ui, is_phone, &self.state.queued_actions, actions);
+            history_editor::page::show_bar(ui, is_phone, actions);
         } else if !self.panel_states.hides_spoilers {
             self.top_bar_ui(ui, is_phone, actions);
             self.history_step_text_ui(ui, is_phone, actions);
@@ -28,9 +28,7 @@ impl App {
 
         let Some(editor) = self.state.shown_history_editor() else { return };
         let frame = theme::canvas_background_frame(ui);
-        CentralPanel::default()
-            .frame(frame)
-            .show(ui, |ui| history_editor::show(ui, editor, &self.state.queued_actions));
+        CentralPanel::default().frame(frame).show(ui, |ui| history_editor::show(ui, editor, actions));
     }
 
     fn history_step_text_ui(&self, ui: &mut Ui, is_phone: bool, actions: &mut Vec<Action>) {

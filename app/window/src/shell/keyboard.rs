@@ -1,10 +1,10 @@
 //! Keyboard shortcuts that apply to the whole window.
 
+use actions::Page;
 use actions::command;
-use actions::{Action, AppPage, DebugAction, Selection};
-use drawing::shortcuts::{DEBUG_SHORTCUTS, take_pressed_shortcuts};
+use actions::{Action, Selection};
+use drawing::shortcuts::{debugger_shortcuts, take_pressed_shortcuts};
 use eframe::egui::{self, Context, Key};
-use state::pages::address::Page;
 
 use super::App;
 
@@ -33,12 +33,14 @@ impl App {
             || self.state.shown_exercise().is_some()
             || self.state.shown_problem().is_some();
         if !is_overlay_open && !is_run_hidden && self.state.history.is_none() {
-            self.handle_debugger_shortcuts(context);
+            for command in self.take_debugger_shortcuts(context) {
+                self.apply_action(Action::Menu(command));
+            }
         }
         let pressed = take_pressed_shortcuts(context, letters && !is_overlay_open);
         for command in pressed.commands {
             if let Some(action) = self.state.history_editor_shortcut(command) {
-                self.state.queued_actions.push(action);
+                self.apply_action(action.into());
                 continue;
             }
             match command {
@@ -65,7 +67,7 @@ impl App {
     }
 
     /// It runs before the other shortcuts, which would take Shift+D for D.
-    fn handle_debugger_shortcuts(&self, context: &Context) {
+    fn take_debugger_shortcuts(&self, context: &Context) -> Vec<command::MenuCommand> {
         let state = &self.state;
         let can_step = state.is_debugging() && state.is_program_editable();
         let is_free = |key: Key| match key {
@@ -74,13 +76,15 @@ impl App {
             Key::ArrowUp | Key::ArrowDown => can_step && context.memory(|memory| memory.focused().is_none()),
             _ => state.saved.preferences.letter_keys && !context.text_edit_focused(),
         };
-        for (command, shortcut) in
-            DEBUG_SHORTCUTS.iter().filter(|(_, shortcut)| is_free(shortcut.logical_key))
+
+        let mut pressed = Vec::new();
+        for (command, shortcut) in debugger_shortcuts().filter(|(_, shortcut)| is_free(shortcut.logical_key))
         {
             let presses = context
                 .input_mut(|input| input.count_and_consume_key(shortcut.modifiers, shortcut.logical_key));
-            (0..presses).for_each(|_| state.queued_actions.push(DebugAction::Run(*command)));
+            pressed.extend(std::iter::repeat_n(command, presses));
         }
+        pressed
     }
 
     /// Focuses the search field on the home page, or opens the command palette on any other page. `typed_events` is input that
@@ -91,7 +95,7 @@ impl App {
             || self.state.shown_history_page().is_some()
         {
             // The palette's commands would act on a run that the learner cannot see.
-            self.apply_action(Action::Open(Some(AppPage::Home)));
+            self.apply_action(Action::Navigate(Page::Home));
         }
         if self.state.page.is_some() && self.state.overlay.is_none() {
             self.panel_states.home_page.focus_search(typed_events);

@@ -438,7 +438,7 @@ impl App {
         if had_preview && !pointed {
             self.state.apply_action(Action::Preview(None));
         }
-        let any = self.state.apply_queued_actions() || !actions.is_empty();
+        let any = !actions.is_empty();
         for action in actions {
             self.apply_action(action);
         }
@@ -549,22 +549,14 @@ impl App {
         }
         self.panel_states.home_page.reset_search_and_scroll();
         if let Some((open, attempt)) = self.state.shown_problem() {
-            let inputs = ProblemInputs {
-                open,
-                attempt,
-                saved: &self.state.saved,
-                queue: &self.state.queued_actions,
-                quoted_run: &self.state.playback,
-            };
-            for action in run::on_demand::call(|| self.panel_states.problem_page.show(ui, inputs, actions)) {
-                self.state.apply_problem_action(action);
-                ui.ctx().request_repaint();
-            }
+            let inputs =
+                ProblemInputs { open, attempt, saved: &self.state.saved, quoted_run: &self.state.playback };
+            run::on_demand::call(|| self.panel_states.problem_page.show(ui, inputs, actions));
             return self.overlays_ui(ui, 0.0, actions);
         }
         if self.panel_states.hides_spoilers {
             if self.state.shown_exercise().is_some() {
-                return self.exercise_stage_ui(ui);
+                return self.exercise_stage_ui(ui, actions);
             }
             let bar = self.reserve_time_bar(ui);
             self.central_stage_ui(ui, false, actions);
@@ -641,7 +633,7 @@ impl App {
                 assignment::show_assignment_bar(ui, state, assignment, actions);
             });
         }
-        linked_work::show_bar(ui, state);
+        linked_work::show_bar(ui, state, actions);
     }
 
     fn welcome_ui(&mut self, ui: &mut Ui, width_class: WidthClass, actions: &mut Vec<Action>) {

@@ -110,7 +110,7 @@ impl App {
         let frame = Frame::new().fill(theme::palette(ui).panel).inner_margin(Margin::symmetric(12, 0));
         let line = Panel::top("top").exact_size(theme::control_height(ui) + 4.0).frame(frame);
         line.show(ui, |ui| top_bar::show_landscape_phone_bar(ui, &self.state, actions));
-        crate::panels::problems::linked_work::show_bar(ui, &self.state);
+        crate::panels::problems::linked_work::show_bar(ui, &self.state, actions);
     }
 
     /// Shows the layout for a short, wide window: a top bar, the cluster diagram on the left and the tabbed panels on the right.
@@ -243,7 +243,7 @@ impl App {
         if has_menu {
             with_clipped_ui(ui, menu, "views", |ui| {
                 egui::Popup::menu(&widgets::icon_button(ui, Icon::More, "More views", "")).show(|ui| {
-                    scene_bar::show_return_entry(ui, &self.state);
+                    scene_bar::show_return_entry(ui, &self.state, actions);
                     for (tab, name) in in_menu {
                         actions.extend(ui.button(name).clicked().then_some(Action::ShowTab(tab)));
                     }

@@ -2,7 +2,7 @@
 
 use actions::command;
 use actions::icon::Icon;
-use actions::{Action, InternalAction, SidePanelTab, ViolationSearchAction};
+use actions::{Action, SidePanelTab, ViolationSearchAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets;
 use eframe::egui::{Align, Layout, ScrollArea, Ui, UiBuilder, vec2};
@@ -52,7 +52,7 @@ impl App {
     fn close_button_ui(&self, ui: &mut Ui, actions: &mut Vec<Action>) {
         if widgets::icon_button(ui, Icon::Close, "Close", "").clicked() {
             if self.state.playback.is_taking_moves() && self.state.shown_scene().is_some() {
-                return self.state.queued_actions.push(InternalAction::OpenBoard);
+                return actions.push(Action::OpenBoard);
             }
             actions.push(if self.state.has_editor() {
                 Action::ShowTab(SidePanelTab::CodeEditor)

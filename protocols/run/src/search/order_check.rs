@@ -50,6 +50,18 @@ pub struct Path {
     pub moves: Vec<Command>,
 }
 
+impl PartialEq for Path {
+    fn eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.from, &other.from) && self.moves == other.moves
+    }
+}
+
+impl std::fmt::Debug for Path {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Path").field("moves", &self.moves).finish_non_exhaustive()
+    }
+}
+
 impl Path {
     fn new(check: &Check, from: Arc<Position>, route: every_order::Route) -> Arc<Self> {
         Arc::new(Self { from, granularity: check.granularity(), moves: check.commands(route) })

@@ -164,7 +164,7 @@ fn plots_are_described_chosen_and_scrolled() {
     h.run();
     h.get_by_role_and_label(accesskit::Role::Link, "Sweep …").click();
     h.run();
-    assert_eq!(h.state().actions.last(), Some(&Action::Open(Some(AppPage::Figures))));
+    assert_eq!(h.state().actions.last(), Some(&Action::Open(Overlay::Figures)));
 }
 
 #[test]

@@ -111,7 +111,7 @@ fn stepping_continues_in_the_same_nodes_events_and_stops_at_the_ends_of_the_run(
 fn steps_that_arrive_during_a_seek_are_not_lost() {
     let mut state = simulated(COUNTER, 250);
     go_to_first_run(&mut state, 14);
-    (0..3).for_each(|_| state.queued_actions.push(CodeAction::Step(Over)));
+    (0..3).for_each(|_| state.apply_action(CodeAction::Step(Over).into()));
     state.run_frames_until_idle();
     assert_eq!(stop(&state), (2, 13));
 }

@@ -21,7 +21,7 @@ const SAVES_TEXT: usize = 2;
 fn opened(text: &str) -> State {
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(Assignment::parse("two-files.md", text).unwrap());
-    state.apply_action(Action::Open(None));
+    state.apply_action(Action::Close);
     state
 }
 
@@ -85,7 +85,7 @@ fn each_kind_of_failure_opens_in_the_debugger_even_after_a_reload() {
     BREAK_IT.into_iter().for_each(|action| state.apply_action(action));
     wait(&mut state);
     let mut reloaded = State::restore(state.to_saved_state());
-    reloaded.apply_action(Action::Open(None));
+    reloaded.apply_action(Action::Close);
     wait(&mut reloaded);
     for (state, index) in [(&mut state, RANDOM_FAULTS), (&mut reloaded, ECHOES)] {
         assert_eq!(suite(state).marks().failed, 3);
@@ -108,7 +108,7 @@ fn the_submission_page_shows_the_marks_that_grading_gives() {
     for (echo, points) in [("r['echo']", 3.0), ("0", 0.0), ("(", 0.0)] {
         let mut state = opened(ASSIGNMENT);
         edit(&mut state, echo);
-        state.apply_action(Action::Open(Some(AppPage::SubmitAssignment)));
+        state.apply_action(Action::Open(Overlay::SubmitAssignment));
         wait(&mut state);
         let submitted = Run::from_link(&state.submission_link(), catalog::labs()).unwrap();
         assert_eq!(submitted.run.parameters.code().unwrap().text(), state.edited_program());
@@ -160,7 +160,7 @@ fn an_unmet_requirement_opens_at_its_request_and_follows_the_program() {
         assert_is_at_request(&state);
         state.apply_action(Action::Seek(sim::RunPosition::end_of(sim::Time::ZERO)));
         state.run_frames_until_idle();
-        state.run_debug_command(actions::DebugCommand::GoToFailure);
+        state.run_debug_command(actions::command::MenuCommand::DebugFailure);
         state.run_frames_until_idle();
         assert_is_at_request(&state);
 

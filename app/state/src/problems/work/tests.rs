@@ -18,7 +18,7 @@ const HOMEWORK: &str = "---\ntitle: H\nlab: raft nodes=3 load=off\nfor: 1s\npoin
 
 fn open_in(state: &mut State, text: &str) {
     state.open_assignment(Assignment::parse("p.md", text).unwrap());
-    state.apply_action(Action::Open(None));
+    state.apply_action(Action::Close);
     state.run_frames_until_idle();
 }
 

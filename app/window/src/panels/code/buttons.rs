@@ -2,7 +2,7 @@
 
 use actions::command::MenuCommand;
 use actions::icon::Icon;
-use actions::{Action, DebugAction, DebugCommand, RunEdit};
+use actions::{Action, RunEdit};
 use drawing::shortcuts::localize_shortcuts;
 use drawing::theme;
 use drawing::widgets::{self, Button};
@@ -46,7 +46,7 @@ pub(super) fn show_header_links(
     actions: &mut Vec<Action>,
 ) {
     if is_phone_layout {
-        show_debug_button(ui, state);
+        show_debug_button(ui, state, actions);
     }
     let reference = widgets::text_link(ui, &format!("{} reference", language.name()));
     if reference.on_hover_text(MenuCommand::ShowRhaiReference.entry().label).clicked() {
@@ -54,9 +54,9 @@ pub(super) fn show_header_links(
     }
 }
 
-pub(super) fn show_debug_button(ui: &mut Ui, state: &State) {
+pub(super) fn show_debug_button(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if state.can_debug() && Button::secondary("Debug").show(ui).clicked() {
-        state.queued_actions.push(DebugAction::Run(DebugCommand::Toggle));
+        actions.push(Action::Menu(MenuCommand::ToggleDebugger));
     }
 }
 

@@ -25,7 +25,7 @@ pub fn show_report(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         && widgets::text_link(ui, "Show the untested code").clicked()
     {
         ui.data_mut(|data| data.insert_temp(scroll_request_id(), true));
-        actions.extend(state.overlay.is_some().then_some(Action::Open(None)));
+        actions.extend(state.overlay.is_some().then_some(Action::Close));
         actions.push(Action::ShowTab(SidePanelTab::CodeEditor));
     }
 }

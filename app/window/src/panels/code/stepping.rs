@@ -11,7 +11,7 @@ use state::State;
 use super::line_map::LineMap;
 use crate::panels::debugger::wording::{describe_stop, format_values};
 
-pub(super) fn show_buttons(ui: &mut Ui, state: &State) {
+pub(super) fn show_buttons(ui: &mut Ui, actions: &mut Vec<Action>) {
     ui.scope(|ui| {
         ui.spacing_mut().item_spacing.x = 0.0;
         for (motion, icon, name, shortcut) in [
@@ -21,23 +21,23 @@ pub(super) fn show_buttons(ui: &mut Ui, state: &State) {
             (LineMotion::Out, StepIcon::Out, "Step out", "Shift+Up"),
         ] {
             if widgets::step_button(ui, icon, name, shortcut).clicked() {
-                state.queued_actions.push(CodeAction::Step(motion));
+                actions.push(CodeAction::Step(motion).into());
             }
         }
     });
 }
 
 /// Shows the motions that have no button.
-pub(super) fn show_menu_entries(ui: &mut Ui, state: &State) {
+pub(super) fn show_menu_entries(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let handler = state.stepped_handler();
     if ui.add_enabled(handler.is_some(), Button::new("Go to the event's first line")).clicked()
         && let Some(handler) = handler
     {
-        state.queued_actions.push(DebugAction::GoTo(handler.position_of(0)));
+        actions.push(DebugAction::GoTo(handler.position_of(0)).into());
     }
     for (motion, name) in [(LineMotion::BackInto, "Step back into"), (LineMotion::BackOut, "Step back out")] {
         if ui.button(name).clicked() {
-            state.queued_actions.push(CodeAction::Step(motion));
+            actions.push(CodeAction::Step(motion).into());
         }
     }
     ui.separator();
@@ -114,12 +114,12 @@ pub(super) fn ask(state: &State, request: LineRequest, lines: LineMap, actions: 
         return actions.push(Action::Toast("Your changes have not run yet. Press “Run it” first".to_owned()));
     };
     match request {
-        LineRequest::Runs(_) => state.queued_actions.push(CodeAction::AskLineRuns(line)),
+        LineRequest::Runs(_) => actions.push(CodeAction::AskLineRuns(line).into()),
         LineRequest::Values(_) => {
             let Some(handler) = state.stepped_handler() else { return };
             if let Some((step, _)) = handler.latest_runs().find(|(_, step)| step.at == line) {
-                state.queued_actions.push(DebugAction::GoTo(handler.position_of(step)));
-                state.queued_actions.push(DebugAction::Show(Answer::Stack));
+                actions.push(DebugAction::GoTo(handler.position_of(step)).into());
+                actions.push(DebugAction::Show(Answer::Stack).into());
             }
         }
     }

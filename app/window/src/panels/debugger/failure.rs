@@ -1,7 +1,8 @@
 //! The run's failure and its story, which stay the same wherever the playhead is.
 
+use actions::Action;
+use actions::command::MenuCommand;
 use actions::verdict::Verdict;
-use actions::{Action, DebugAction, DebugCommand};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Layout, ProgressBar, Ui};
@@ -13,7 +14,6 @@ pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if requirement::show(ui, state, actions) {
         return;
     }
-    let go_to_failure = || state.queued_actions.push(DebugAction::Run(DebugCommand::GoToFailure));
     if state.is_looking_for_failure() {
         ui.label(theme::muted_text(ui, "Replaying the run to find its failure…"));
         ui.add(ProgressBar::new(state.seek_progress.unwrap_or_default()).desired_width(ui.available_width()));
@@ -23,7 +23,7 @@ pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         ui.horizontal(|ui| {
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 if widgets::text_link(ui, &format!("Go to {}", harm.at)).clicked() {
-                    go_to_failure();
+                    actions.push(Action::Menu(MenuCommand::DebugFailure));
                 }
                 ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
                     widgets::verdict_heading(ui, verdict, &harm.name);
@@ -39,13 +39,13 @@ pub(crate) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         }
     } else {
         if let Some(harm) = state.playback.harm() {
-            super::origin::show_trail_starts(ui, state, &harm.witnesses);
+            super::origin::show_trail_starts(ui, state, &harm.witnesses, actions);
         }
         verdict::show_verdict_summary(ui, state);
         ui.add_space(spacing::STANDARD_GAP);
         let can_look_ahead = state.lesson.is_none() && state.playback.harm().is_none();
         if can_look_ahead && Button::secondary("Check the rest of the run").show(ui).clicked() {
-            go_to_failure();
+            actions.push(Action::Menu(MenuCommand::DebugFailure));
         }
         ui.add_space(spacing::STANDARD_GAP);
         ui.label(theme::muted_text(ui, "Click any value, and its changes are listed here."));
@@ -62,10 +62,10 @@ pub(crate) fn is_expected(state: &State) -> bool {
 }
 
 /// Offers to open the debugger at the failure.
-pub(in crate::panels) fn show_debug_button(ui: &mut Ui, state: &State) {
+pub(in crate::panels) fn show_debug_button(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if state.can_debug() && !state.is_debugging() {
         if Button::secondary("Debug this failure").full_width().show(ui).clicked() {
-            state.queued_actions.push(DebugAction::Run(DebugCommand::GoToFailure));
+            actions.push(Action::Menu(MenuCommand::DebugFailure));
         }
         ui.add_space(spacing::TIGHT_GAP);
     }

@@ -1,5 +1,6 @@
 //! The times that a line ran.
 
+use actions::Action;
 use actions::text_format::format_count_with_noun;
 use actions::{CodeAction, DebugAction};
 use drawing::theme::{self, spacing};
@@ -27,17 +28,23 @@ pub(crate) struct LineRunsPane {
 }
 
 impl LineRunsPane {
-    pub fn show(&mut self, ui: &mut Ui, state: &State) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let Some(question) = &state.debugger.questions.line else {
             ui.label(theme::muted_text(ui, "Click a line number to list every time that the line ran."));
             return;
         };
         // In a short pane, the explanation and the filters scroll away to make room for the list.
         let area = ScrollArea::vertical().id_salt("line").auto_shrink(false).min_scrolled_height(0.0);
-        area.show(ui, |ui| self.show_answer(ui, state, question));
+        area.show(ui, |ui| self.show_answer(ui, state, question, actions));
     }
 
-    fn show_answer(&mut self, ui: &mut Ui, state: &State, question: &LineQuestion) {
+    fn show_answer(
+        &mut self,
+        ui: &mut Ui,
+        state: &State,
+        question: &LineQuestion,
+        actions: &mut Vec<Action>,
+    ) {
         ui.spacing_mut().item_spacing.y = spacing::TIGHT_GAP;
         ui.horizontal_top(|ui| {
             widgets::heading(ui, 3, theme::heading_text(line_title(state, question.line)));
@@ -49,9 +56,9 @@ impl LineRunsPane {
         if let Some(handler) = state.stepped_handler()
             && let Some(reason) = question.why_skipped_in(handler.event)
         {
-            show_skip_reason(ui, state, handler, reason);
+            show_skip_reason(ui, state, handler, reason, actions);
         }
-        self.show_filters(ui, state, question);
+        self.show_filters(ui, state, question, actions);
         self.has_scrolled &= question.progress().is_none();
         let summary = match (question.answer(), question.progress()) {
             (Err(error), _) => ui.label(theme::body_text(error.to_string())),
@@ -61,11 +68,17 @@ impl LineRunsPane {
         ui.ctx().accesskit_node_builder(summary.id, |node| node.set_live(accesskit::Live::Polite));
         if let Ok(found) = question.answer() {
             let scrolls = question.progress().is_none() && !std::mem::replace(&mut self.has_scrolled, true);
-            show_runs(ui, state, &found.runs, scrolls);
+            show_runs(ui, state, &found.runs, scrolls, actions);
         }
     }
 
-    fn show_filters(&mut self, ui: &mut Ui, state: &State, question: &LineQuestion) {
+    fn show_filters(
+        &mut self,
+        ui: &mut Ui,
+        state: &State,
+        question: &LineQuestion,
+        actions: &mut Vec<Action>,
+    ) {
         let is_new_line = self.line.replace(question.line) != Some(question.line);
         self.has_scrolled &= !is_new_line;
         let mut filter = None;
@@ -89,12 +102,18 @@ impl LineRunsPane {
             }
         });
         if let Some(node) = filter {
-            state.queued_actions.push(CodeAction::FilterLineRuns { node, condition: self.condition.clone() });
+            actions.push(CodeAction::FilterLineRuns { node, condition: self.condition.clone() }.into());
         }
     }
 }
 
-fn show_skip_reason(ui: &mut Ui, state: &State, handler: &Handler, reason: &SkipReason) {
+fn show_skip_reason(
+    ui: &mut Ui,
+    state: &State,
+    handler: &Handler,
+    reason: &SkipReason,
+    actions: &mut Vec<Action>,
+) {
     let (because, step) = match reason {
         SkipReason::Condition(test) => {
             (format!("this line {}:", super::origin::describe_outcome(state, test)), Some(test.step))
@@ -120,7 +139,7 @@ fn show_skip_reason(ui: &mut Ui, state: &State, handler: &Handler, reason: &Skip
     if widgets::wrapped_code_row(ui, &line_title(state, step.at), &source_text(state, step.at), is_current)
         .clicked()
     {
-        state.queued_actions.push(DebugAction::GoTo(handler.position_of(index)));
+        actions.push(DebugAction::GoTo(handler.position_of(index)).into());
     }
     let values = if let SkipReason::Condition(test) = reason { &test.values } else { &step.values };
     if !values.is_empty() {
@@ -142,7 +161,13 @@ fn summarize(state: &State, question: &LineQuestion, found: &LineRuns) -> String
     }
 }
 
-fn show_runs(ui: &mut Ui, state: &State, runs: &[LineRun], scrolls_to_current: bool) {
+fn show_runs(
+    ui: &mut Ui,
+    state: &State,
+    runs: &[LineRun],
+    scrolls_to_current: bool,
+    actions: &mut Vec<Action>,
+) {
     let current = state.debug_position();
     let describe =
         |run: &LineRun| (format!("{}, {}", run.at, run.actor), format_values(&run.values).join(", "));
@@ -167,7 +192,7 @@ fn show_runs(ui: &mut Ui, state: &State, runs: &[LineRun], scrolls_to_current: b
         for run in &runs[visible] {
             let (place, values) = describe(run);
             if widgets::code_row(ui, &place, &values, lines, is_current(run.position)).clicked() {
-                state.queued_actions.push(DebugAction::GoTo(run.position));
+                actions.push(DebugAction::GoTo(run.position).into());
             }
         }
     });

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use actions::Action;
 use actions::icon::Icon;
 use actions::text_format::truncate_with_ellipsis;
 use actions::{CodeAction, DebugAction};
@@ -33,7 +34,7 @@ pub(crate) struct OriginPane {
 }
 
 impl OriginPane {
-    pub fn show(&mut self, ui: &mut Ui, state: &State) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let trail = &state.debugger.questions.trail;
         let Some((stop, earlier)) = trail.stops().split_last() else {
             ui.label(theme::muted_text(ui, "Click a local variable to see where its value came from."));
@@ -49,14 +50,15 @@ impl OriginPane {
             ui.input(|input| input.key_pressed(egui::Key::Enter) || input.key_pressed(egui::Key::Space));
         area.show(ui, |ui| {
             ui.spacing_mut().item_spacing.y = 0.0;
-            show_earlier_stops(ui, state, earlier);
+            show_earlier_stops(ui, state, earlier, actions);
             if let Some(share) = trail.progress() {
                 ui.label(theme::body_text(format!("Finding where {} came from…", stop.name)));
                 ui.add_space(spacing::TIGHT_GAP);
                 ui.add(ProgressBar::new(share).desired_height(spacing::TIGHT_GAP));
             } else {
                 // Rows that were expanded at one stop stay collapsed at the others.
-                let source = show_stop(ui, state, stop, &format!("origin {} {}", earlier.len(), stop.name));
+                let source =
+                    show_stop(ui, state, stop, &format!("origin {} {}", earlier.len(), stop.name), actions);
                 if std::mem::take(&mut self.is_focus_lost) {
                     source.inspect(Response::request_focus);
                 }
@@ -66,7 +68,12 @@ impl OriginPane {
 }
 
 /// Offers a trail from each of the latest responses among `operations`, which prove a failure.
-pub(in crate::panels) fn show_trail_starts(ui: &mut Ui, state: &State, operations: &[OperationId]) {
+pub(in crate::panels) fn show_trail_starts(
+    ui: &mut Ui,
+    state: &State,
+    operations: &[OperationId],
+    actions: &mut Vec<Action>,
+) {
     if !state.can_trace_lines() {
         return;
     }
@@ -82,7 +89,7 @@ pub(in crate::panels) fn show_trail_starts(ui: &mut Ui, state: &State, operation
     for operation in answered {
         let place = format!("Trace the response to {}", operation.client);
         if widgets::code_row(ui, &place, &operation.result_label(), 1, false).clicked() {
-            state.queued_actions.push(CodeAction::AskResponseOrigin(operation.id));
+            actions.push(CodeAction::AskResponseOrigin(operation.id).into());
         }
     }
 }
@@ -110,12 +117,12 @@ impl ReceivedResponse {
     }
 
     /// Offers to go to the code that sent the response.
-    pub fn show(&self, ui: &mut Ui, state: &State) {
+    pub fn show(&self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let place = format!("Go to the line where {} responded to {}", self.node, self.client);
         if widgets::code_row(ui, &place, "", 1, false).clicked() {
             let location = Location { root: Root::Message(self.id), path: Vec::new() };
             let subject = Subject::at(location, state.playback.shown_event_count());
-            state.queued_actions.push(CodeAction::AskOrigin { name: "response".to_owned(), subject });
+            actions.push(CodeAction::AskOrigin { name: "response".to_owned(), subject }.into());
         }
     }
 }
@@ -126,23 +133,29 @@ pub(super) fn name_of_part(name: &str, path: &[Key]) -> String {
 }
 
 /// Returns the row of the line that produced the value.
-fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Response> {
+fn show_stop(
+    ui: &mut Ui,
+    state: &State,
+    stop: &Stop,
+    id: &str,
+    actions: &mut Vec<Action>,
+) -> Option<Response> {
     let mut source_row = None;
     let origin = stop.origin.as_ref();
     match origin.and_then(|it| it.value.as_ref()) {
         Some(value) => {
             let clicked = tree::value_tree(ui, id, &[(stop.name.as_str().into(), value.clone())]);
             if let Some((_, path)) = clicked.filter(|(_, path)| !path.is_empty()) {
-                follow(state, &stop.name, &stop.subject, &path);
+                follow(&stop.name, &stop.subject, &path, actions);
             }
         }
         None => drop(ui.label(theme::mono_text(&stop.name))),
     }
-    origin.into_iter().flat_map(|it| &it.hops).for_each(|hop| show_hop(ui, state, hop));
+    origin.into_iter().flat_map(|it| &it.hops).for_each(|hop| show_hop(ui, state, hop, actions));
     match origin.map_or(&Source::Unknown, |it| &it.source) {
         Source::Line { node, at, position, line, inputs, conditions } => {
             let place = format!("From {}, on {node} at {at}", state.locate_line(line.line));
-            source_row = Some(show_line(ui, state, &place, "", *position));
+            source_row = Some(show_line(ui, state, &place, "", *position, actions));
             let code =
                 widgets::highlight(&source_text(state, *line), state.program_language(), theme::palette(ui));
             ui.horizontal_top(|ui| {
@@ -153,24 +166,24 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
             if !shown.is_empty() {
                 show_caption(ui, "It read these values. Click one to see where it came from.");
             }
-            show_inputs(ui, state, &format!("{id} inputs"), &shown);
+            show_inputs(ui, &format!("{id} inputs"), &shown, actions);
             if !conditions.is_empty() || !stop.callers.is_empty() {
                 show_caption(ui, "That line ran because");
             }
-            let show_caller = |ui: &mut Ui, &(line, step): &(SourceLine, u32)| {
+            let show_caller = |ui: &mut Ui, &(line, step): &(SourceLine, u32), actions: &mut Vec<Action>| {
                 let place = format!("Called from {}", state.locate_line(line.line));
                 let position = Position { step: Some(step), ..*position };
-                show_line(ui, state, &place, &source_text(state, line), position);
+                show_line(ui, state, &place, &source_text(state, line), position, actions);
             };
             // Calls and conditions form one list, which leads back in time.
             let mut callers = stop.callers.iter().peekable();
             for (index, (test, inputs)) in conditions.iter().enumerate() {
                 while let Some(caller) = callers.next_if(|(_, step)| *step >= test.step) {
-                    show_caller(ui, caller);
+                    show_caller(ui, caller, actions);
                 }
                 let place = format!("{} {}", line_title(state, test.at), describe_outcome(state, test));
                 let position = Position { step: Some(test.step), ..*position };
-                show_line(ui, state, &place, &source_text(state, test.at), position);
+                show_line(ui, state, &place, &source_text(state, test.at), position, actions);
                 // Neighbouring conditions often test the same values.
                 let is_new = |input: &&Input| {
                     shown
@@ -178,10 +191,10 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
                         .all(|other| other.expression != input.expression || other.value != input.value)
                 };
                 let new = Vec::from_iter(inputs.iter().filter(is_new));
-                show_inputs(ui, state, &format!("{id} condition {index}"), &new);
+                show_inputs(ui, &format!("{id} condition {index}"), &new, actions);
                 shown.extend(new);
             }
-            callers.for_each(|caller| show_caller(ui, caller));
+            callers.for_each(|caller| show_caller(ui, caller, actions));
         }
         Source::Outside { sender, at, .. } => {
             show_caption(ui, &format!("It comes from outside the program: {sender} sent it at {at}."));
@@ -197,7 +210,7 @@ fn show_stop(ui: &mut Ui, state: &State, stop: &Stop, id: &str) -> Option<Respon
     }
     if !stop.siblings.is_empty() {
         show_caption(ui, "The rest of the response");
-        show_inputs(ui, state, &format!("{id} siblings"), &Vec::from_iter(&stop.siblings));
+        show_inputs(ui, &format!("{id} siblings"), &Vec::from_iter(&stop.siblings), actions);
     }
     source_row
 }
@@ -217,7 +230,7 @@ fn show_caption(ui: &mut Ui, text: &str) {
     ui.label(theme::secondary_text(ui, text));
 }
 
-fn show_hop(ui: &mut Ui, state: &State, hop: &Hop) {
+fn show_hop(ui: &mut Ui, state: &State, hop: &Hop, actions: &mut Vec<Action>) {
     let (text, kind, event) = match *hop {
         Hop::Message { id, from, to } => {
             let timeline = state.playback.timeline();
@@ -229,33 +242,38 @@ fn show_hop(ui: &mut Ui, state: &State, hop: &Hop) {
             (format!("Read from disk at the restart of {}", describe_event(state, event)), None, event)
         }
     };
-    show_line(ui, state, &text, kind.unwrap_or_default(), Position { event, step: None });
+    show_line(ui, state, &text, kind.unwrap_or_default(), Position { event, step: None }, actions);
 }
 
-fn show_line(ui: &mut Ui, state: &State, place: &str, code: &str, position: Position) -> Response {
+fn show_line(
+    ui: &mut Ui,
+    state: &State,
+    place: &str,
+    code: &str,
+    position: Position,
+    actions: &mut Vec<Action>,
+) -> Response {
     let row = widgets::wrapped_code_row(ui, place, code, state.debug_position() == Some(position));
     if row.clicked() {
-        state.queued_actions.push(DebugAction::GoTo(position));
+        actions.push(DebugAction::GoTo(position).into());
     }
     row
 }
 
-fn show_inputs(ui: &mut Ui, state: &State, id: &str, inputs: &[&Input]) {
+fn show_inputs(ui: &mut Ui, id: &str, inputs: &[&Input], actions: &mut Vec<Action>) {
     let roots: Vec<(Arc<str>, Tree)> =
         inputs.iter().map(|it| (it.expression.clone(), it.value.clone())).collect();
     if let Some((index, path)) = tree::value_tree(ui, id, &roots) {
-        follow(state, &inputs[index].expression, &inputs[index].subject, &path);
+        follow(&inputs[index].expression, &inputs[index].subject, &path, actions);
     }
 }
 
-fn follow(state: &State, name: &str, subject: &Subject, path: &[Key]) {
-    state
-        .queued_actions
-        .push(CodeAction::Follow { name: name_of_part(name, path), subject: subject.part(path) });
+fn follow(name: &str, subject: &Subject, path: &[Key], actions: &mut Vec<Action>) {
+    actions.push(CodeAction::Follow { name: name_of_part(name, path), subject: subject.part(path) }.into());
 }
 
 /// Shows the trail so far as a row of links.
-fn show_earlier_stops(ui: &mut Ui, state: &State, stops: &[Stop]) {
+fn show_earlier_stops(ui: &mut Ui, state: &State, stops: &[Stop], actions: &mut Vec<Action>) {
     if stops.is_empty() {
         return;
     }
@@ -273,7 +291,7 @@ fn show_earlier_stops(ui: &mut Ui, state: &State, stops: &[Stop]) {
             }
             let link = widgets::text_link(ui, &name).accessible_name(format!("Back to {}", stop.name));
             if link.on_hover_text(describe_earlier_stop(state, stop)).clicked() {
-                state.queued_actions.push(CodeAction::ReturnTo(index));
+                actions.push(CodeAction::ReturnTo(index).into());
             }
             icons::show_icon(ui, Icon::ChevronRight, spacing::SMALL_ICON_SIZE, theme::palette(ui).faint);
         }

@@ -1,6 +1,5 @@
 //! Offers and shows the hints about the failure of a learner's own program.
 
-use actions::InternalAction;
 use actions::{Action, SidePanelTab};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
@@ -13,7 +12,7 @@ use crate::panels::debugger::wording::short_location;
 
 pub(super) fn show_hints(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if let Some(open) = state.problem_with_own_hints() {
-        crate::panels::problems::practice::show_clues(ui, &state.saved, open, &state.queued_actions);
+        crate::panels::problems::practice::show_clues(ui, &state.saved, open, actions);
         return ui.add_space(spacing::STANDARD_GAP);
     }
     if let Some(given) = state.hints() {
@@ -37,7 +36,7 @@ pub(super) fn show_hints(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) 
         Some(HintStage::Lines) => "Which lines?",
     };
     if Button::secondary(label).tooltip("A hint never shows the repair").full_width().show(ui).clicked() {
-        state.queued_actions.push(InternalAction::NextHint);
+        actions.push(Action::NextHint);
     }
 }
 

@@ -1,8 +1,9 @@
 //! How the open run does on the requirement of the test that it comes from.
 
+use actions::command::MenuCommand;
 use actions::text_format::bind_units;
 use actions::verdict::Verdict;
-use actions::{Action, DebugAction, DebugCommand, Selection};
+use actions::{Action, Selection};
 use drawing::theme::{self, spacing};
 use drawing::widgets;
 use eframe::egui::Ui;
@@ -37,7 +38,7 @@ fn show_unmet(ui: &mut Ui, state: &State, unmet: &Unmet, actions: &mut Vec<Actio
     let headline = state.add_actor_kinds_to_sentence(&unmet.headline);
     ui.label(theme::body_text(bind_units(&format!("{}.", capitalized(&headline)))));
     ui.add_space(spacing::TIGHT_GAP);
-    failure::show_debug_button(ui, state);
+    failure::show_debug_button(ui, state, actions);
 
     for request in &unmet.requests {
         let row = widgets::timed_event_row(ui, &request.at.to_string(), &bind_units(&request.clause));
@@ -55,7 +56,7 @@ fn show_unmet(ui: &mut Ui, state: &State, unmet: &Unmet, actions: &mut Vec<Actio
         ui.label(theme::muted_text(ui, format!("{rest}.")));
     }
     if let Some(first) = unmet.requests.first() {
-        origin::show_trail_starts(ui, state, &[first.operation]);
+        origin::show_trail_starts(ui, state, &[first.operation], actions);
     }
 
     let is_at_request = unmet.requests.first().is_some_and(|first| first.moment == unmet.moment);
@@ -63,6 +64,6 @@ fn show_unmet(ui: &mut Ui, state: &State, unmet: &Unmet, actions: &mut Vec<Actio
         && !is_at_request
         && widgets::text_link(ui, &format!("Go to {}", unmet.moment.at)).clicked()
     {
-        state.queued_actions.push(DebugAction::Run(DebugCommand::GoToFailure));
+        actions.push(Action::Menu(MenuCommand::DebugFailure));
     }
 }

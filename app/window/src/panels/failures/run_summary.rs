@@ -73,8 +73,8 @@ pub fn show_run_summary_panel(
             actions.push(Action::RunSummary(RunSummaryAction::RewindBeforeFailureCause));
         }
         if let Some(story) = state.story().filter(|_| state.program_text().is_some()) {
-            crate::panels::debugger::failure::show_debug_button(ui, state);
-            crate::panels::debugger::origin::show_trail_starts(ui, state, &story.harm().witnesses);
+            crate::panels::debugger::failure::show_debug_button(ui, state, actions);
+            crate::panels::debugger::origin::show_trail_starts(ui, state, &story.harm().witnesses, actions);
         }
         summary.story().inspect(|builder| story::show_fix_button(ui, state, builder, actions));
         ui.add_space(spacing::STANDARD_GAP);

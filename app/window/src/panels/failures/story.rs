@@ -1,6 +1,6 @@
 //! Shows a failure's [`Story`](run::story::Story): its steps, its conclusions, and the buttons that act on it.
 
-use actions::{Action, CodeAction, ComparisonAction, InternalAction};
+use actions::{Action, CodeAction, ComparisonAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Label, Ui};
@@ -51,9 +51,7 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
     let is_about_code = state.program_text().is_some() && state.shown_scene().is_none();
     let opens_debugger = state.is_debugging() || can_open && is_about_code;
     let debug = |step: &Step| {
-        state
-            .queued_actions
-            .push(CodeAction::OpenStoryStep { moment: step.moment, position: step.position() })
+        Action::from(CodeAction::OpenStoryStep { moment: step.moment, position: step.position() })
     };
     for (index, step) in story.steps.iter().enumerate() {
         let (is_current, text) = (current == Some(index), plain(&step.text));
@@ -76,8 +74,8 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
         if row.on_hover_text(format!("Jump to {}{}", step.moment.at, commands.collect::<String>())).clicked()
         {
             match story.smaller_run {
-                _ if opens_debugger => debug(step),
-                Some(_) => state.queued_actions.push(InternalAction::OpenRerun(step.moment)),
+                _ if opens_debugger => actions.push(debug(step)),
+                Some(_) => actions.push(Action::OpenRerun(step.moment)),
                 None => actions.push(Action::Seek(step.moment)),
             }
         }
@@ -85,7 +83,7 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
             ui.horizontal(|ui| {
                 ui.add_space(STEP_TEXT_INDENT);
                 if widgets::text_link(ui, "Debug this step").clicked() {
-                    debug(step);
+                    actions.push(debug(step));
                 }
             });
         }
@@ -105,7 +103,7 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
 
     let is_offered = state.is_scene_covered() && state.lesson.is_none() && !state.is_debugging();
     if is_offered && widgets::text_link(ui, "Show the steps on a diagram").clicked() {
-        state.queued_actions.push(InternalAction::OpenScene);
+        actions.push(Action::OpenScene);
     }
 }
 

@@ -254,7 +254,7 @@ pub(super) fn show_story(ui: &mut Ui, state: &State, above: &str, actions: &mut 
     let Some(builder) = state.story() else { return };
     let is_ahead = state.playback.shown_moment().at < builder.harm().at;
     ui.label(theme::heading_text(if is_ahead { "How this run will fail" } else { "How did this happen?" }));
-    crate::panels::debugger::failure::show_debug_button(ui, state);
+    crate::panels::debugger::failure::show_debug_button(ui, state, actions);
     show_story_without_heading(ui, state, above, actions);
 }
 
@@ -265,19 +265,19 @@ pub(in crate::panels) fn show_story_without_heading(
     actions: &mut Vec<Action>,
 ) {
     let Some(builder) = state.story() else { return };
-    let show_trail_starts = |ui: &mut Ui| {
-        crate::panels::debugger::origin::show_trail_starts(ui, state, &builder.harm().witnesses)
+    let show_trail_starts = |ui: &mut Ui, actions: &mut Vec<Action>| {
+        crate::panels::debugger::origin::show_trail_starts(ui, state, &builder.harm().witnesses, actions)
     };
     // The headline alone can fill the debugger's pane, and the steps often fill any other.
     if state.is_debugging() {
-        show_trail_starts(ui);
+        show_trail_starts(ui, actions);
     }
     let headline = &builder.story().headline;
     if !above.starts_with(headline) && !prefix_actor_ids_with_roles(state, above).starts_with(headline) {
         ui.label(theme::body_text(headline));
     }
     if !state.is_debugging() {
-        show_trail_starts(ui);
+        show_trail_starts(ui, actions);
     }
     super::hints::show_hints(ui, state, actions);
     story::show_steps(ui, state, builder, actions);

@@ -4,7 +4,7 @@
 use actions::command::MenuCommand;
 use actions::text_format::format_count_with_noun;
 use actions::verdict::Verdict;
-use actions::{Action, InternalAction, RunEdit, SidePanelTab};
+use actions::{Action, RunEdit, SidePanelTab};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{CollapsingHeader, ProgressBar, Ui};
@@ -324,13 +324,7 @@ fn show_search_result(ui: &mut Ui, state: &State, search: &ViolationSearch, acti
 }
 
 /// Says that the failure in `shown` is being shrunk, or offers the result if that is another run.
-fn show_shrinking(
-    ui: &mut Ui,
-    state: &State,
-    search: &ViolationSearch,
-    shown: &Run,
-    actions: &mut Vec<Action>,
-) {
+fn show_shrinking(ui: &mut Ui, search: &ViolationSearch, shown: &Run, actions: &mut Vec<Action>) {
     if search.is_running() {
         let text = ui.label(theme::secondary_text(ui, "Shrinking this failure to the fewest commands …"));
         ui.ctx().accesskit_node_builder(text.id, |node| node.set_live(eframe::egui::accesskit::Live::Polite));
@@ -340,7 +334,7 @@ fn show_shrinking(
     } else if search.smallest_failing_run().is_some_and(|(smallest, ..)| smallest != shown) {
         ui.label(theme::secondary_text(ui, "Shrinking has found a simpler failing run."));
         if Button::secondary("Show the shrunk run").full_width().show(ui).clicked() {
-            state.queued_actions.push(InternalAction::OpenShrunkRun);
+            actions.push(Action::OpenShrunkRun);
         }
     }
 }
@@ -363,7 +357,7 @@ fn show_failing_run(
     if let Some(changes) = failure_search::describe_changed_settings(search.base_run(), &run.parameters) {
         ui.label(theme::secondary_text(ui, changes));
     }
-    show_shrinking(ui, state, search, run, actions);
+    show_shrinking(ui, search, run, actions);
     let current = with_program_of(state.playback.run(), run);
     if current != *run {
         let note = "An earlier version of your program failed like this. The same faults now run on the current one.";

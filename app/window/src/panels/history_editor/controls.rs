@@ -1,7 +1,8 @@
 //! The history editor's toolbar, and the menus of an operation and of a client.
 
+use actions::Action;
+use actions::HistoryEditorAction;
 use actions::icon::Icon;
-use actions::{ActionQueue, HistoryEditorAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Layout, Popup, Response, Ui};
@@ -12,7 +13,7 @@ const MENU_WIDTH: f32 = 190.0;
 /// A narrower toolbar has no room for instructions beside all its buttons.
 const MIN_WIDTH_FOR_INSTRUCTIONS: f32 = 860.0;
 
-pub(super) fn show_toolbar(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
+pub(super) fn show_toolbar(ui: &mut Ui, editor: &HistoryEditor, actions: &mut Vec<Action>) {
     let freedom = editor.setup.freedom;
     let is_wide = ui.available_width() >= MIN_WIDTH_FOR_INSTRUCTIONS;
 
@@ -22,7 +23,7 @@ pub(super) fn show_toolbar(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQu
             ui.spacing_mut().item_spacing.x = spacing::TIGHT_GAP;
         }
         if freedom.structure {
-            show_add_buttons(ui, queue);
+            show_add_buttons(ui, actions);
         }
 
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
@@ -41,7 +42,7 @@ pub(super) fn show_toolbar(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQu
                     .inner
                     .clicked()
                 {
-                    queue.push(action);
+                    actions.push(action.into());
                 }
             }
 
@@ -62,7 +63,7 @@ fn instructions(freedom: Freedom) -> &'static str {
     }
 }
 
-fn show_add_buttons(ui: &mut Ui, queue: &ActionQueue) {
+fn show_add_buttons(ui: &mut Ui, actions: &mut Vec<Action>) {
     for (label, name, edit) in [
         ("Read", "Add a read", Edit::Add { client: None, is_write: false }),
         ("Write", "Add a write", Edit::Add { client: None, is_write: true }),
@@ -71,18 +72,22 @@ fn show_add_buttons(ui: &mut Ui, queue: &ActionQueue) {
         let button = Button::secondary(label).icon(Icon::Plus).show(ui);
         ui.ctx().accesskit_node_builder(button.id, |node| node.set_label(name));
         if button.clicked() {
-            queue.push(HistoryEditorAction::Edit(edit));
+            actions.push(HistoryEditorAction::Edit(edit).into());
         }
     }
 }
 
 /// Shows the menu that `button` opens. `show_entries` returns the edit that was chosen, if any.
-fn show_menu(button: &Response, queue: &ActionQueue, show_entries: impl FnOnce(&mut Ui) -> Option<Edit>) {
+fn show_menu(
+    button: &Response,
+    actions: &mut Vec<Action>,
+    show_entries: impl FnOnce(&mut Ui) -> Option<Edit>,
+) {
     Popup::menu(button).show(|ui| {
         ui.set_width(MENU_WIDTH);
         widgets::show_scrollable_menu(ui, button, |ui| {
             if let Some(edit) = show_entries(ui) {
-                queue.push(HistoryEditorAction::Edit(edit));
+                actions.push(HistoryEditorAction::Edit(edit).into());
                 button.request_focus();
                 ui.close();
             }
@@ -90,11 +95,16 @@ fn show_menu(button: &Response, queue: &ActionQueue, show_entries: impl FnOnce(&
     });
 }
 
-pub(super) fn show_operation_menu(bar: &Response, editor: &HistoryEditor, index: usize, queue: &ActionQueue) {
+pub(super) fn show_operation_menu(
+    bar: &Response,
+    editor: &HistoryEditor,
+    index: usize,
+    actions: &mut Vec<Action>,
+) {
     let history = editor.history();
     let operation = &history.operations()[index];
 
-    show_menu(bar, queue, |ui| {
+    show_menu(bar, actions, |ui| {
         let mut chosen = None;
         if !operation.is_write() {
             ui.label(theme::secondary_text(ui, "Result"));
@@ -125,9 +135,9 @@ pub(super) fn show_client_menu(
     button: &Response,
     editor: &HistoryEditor,
     client: usize,
-    queue: &ActionQueue,
+    actions: &mut Vec<Action>,
 ) {
-    show_menu(button, queue, |ui| {
+    show_menu(button, actions, |ui| {
         let name = client_name(client);
         let mut entries = vec![
             (format!("Add a read by {name}"), Edit::Add { client: Some(client), is_write: false }),

@@ -1,6 +1,7 @@
 //! Makes the figure's operations draggable, and lets the keyboard move them.
 
-use actions::{ActionQueue, HistoryEditorAction};
+use actions::Action;
+use actions::HistoryEditorAction;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets;
 use eframe::egui::{
@@ -17,10 +18,10 @@ use super::geometry::Geometry;
 const HANDLE_INSIDE: f32 = 10.0;
 const KEYBOARD_HELP: &str = "Arrow keys move it, and with Shift they move its end.";
 
-pub(super) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
+pub(super) fn show(ui: &mut Ui, editor: &HistoryEditor, actions: &mut Vec<Action>) {
     let history = editor.history();
     let geometry = Geometry::allocate(ui, history.clients());
-    let lanes = Lanes { ui, geometry, editor, queue };
+    let mut lanes = Lanes { ui, geometry, editor, actions };
 
     // Tab visits each client and then its operations from first to last.
     let order = history.chronological_order();
@@ -49,11 +50,11 @@ struct Lanes<'a> {
     ui: &'a Ui,
     geometry: Geometry,
     editor: &'a HistoryEditor,
-    queue: &'a ActionQueue,
+    actions: &'a mut Vec<Action>,
 }
 
 impl Lanes<'_> {
-    fn show_client(&self, client: usize) {
+    fn show_client(&mut self, client: usize) {
         let ui = self.ui;
         let palette = theme::palette(ui);
         let name = client_name(client);
@@ -65,7 +66,7 @@ impl Lanes<'_> {
             let button = ui.interact(rect, id, Sense::click()).on_hover_cursor(CursorIcon::PointingHand);
             widgets::set_accessible_name(ui, &button, Role::Button, &format!("Client {name}"));
             widgets::paint_focus_ring(ui, &button, rect.shrink(6.0), spacing::CONTROL_CORNER_RADIUS);
-            controls::show_client_menu(&button, self.editor, client, self.queue);
+            controls::show_client_menu(&button, self.editor, client, self.actions);
             colour = palette.accent;
         }
         let font = theme::text_font(TextSize::Subtitle, FontWeight::Semibold);
@@ -73,8 +74,8 @@ impl Lanes<'_> {
     }
 
     /// Shows the handles at an operation's two ends. Returns whether the pointer is on one.
-    fn show_handles(&self, index: usize) -> bool {
-        let Self { ui, geometry, editor, .. } = self;
+    fn show_handles(&mut self, index: usize) -> bool {
+        let Self { ui, geometry, editor, .. } = *self;
         let operation = &editor.history().operations()[index];
         let (start, end) = (operation.start as f32, operation.end as f32);
 
@@ -108,8 +109,8 @@ impl Lanes<'_> {
         is_active
     }
 
-    fn show_operation(&self, index: usize) -> Response {
-        let Self { ui, geometry, editor, queue } = self;
+    fn show_operation(&mut self, index: usize) -> Response {
+        let Self { ui, geometry, editor, .. } = *self;
         let freedom = editor.setup.freedom;
         let operation = &editor.history().operations()[index];
 
@@ -123,7 +124,7 @@ impl Lanes<'_> {
 
         let has_menu = freedom.structure || freedom.results && !operation.is_write();
         if has_menu {
-            controls::show_operation_menu(&bar, editor, index, queue);
+            controls::show_operation_menu(&bar, editor, index, self.actions);
         }
         if !freedom.times {
             return bar.on_hover_cursor(if has_menu {
@@ -146,9 +147,9 @@ impl Lanes<'_> {
     }
 
     /// `edit` is given the operation's start and end, shifted by the drag so far, and the lane under the pointer.
-    fn follow_drag(&self, response: &Response, index: usize, edit: impl Fn(usize, usize, usize) -> Edit) {
+    fn follow_drag(&mut self, response: &Response, index: usize, edit: impl Fn(usize, usize, usize) -> Edit) {
         if response.drag_stopped() {
-            self.queue.push(HistoryEditorAction::Drop);
+            self.actions.push(HistoryEditorAction::Drop.into());
         }
         if !response.dragged() {
             return;
@@ -161,11 +162,11 @@ impl Lanes<'_> {
 
         let shift = ((pointer - origin).dot(self.geometry.along()) / self.geometry.unit).round() as isize;
         let [start, end] = [before.start, before.end].map(|time| time.saturating_add_signed(shift));
-        self.queue.push(HistoryEditorAction::Drag(edit(start, end, self.geometry.lane_at(pointer))));
+        self.actions.push(HistoryEditorAction::Drag(edit(start, end, self.geometry.lane_at(pointer))).into());
     }
 
-    fn follow_keys(&self, bar: &Response, index: usize) {
-        let Self { ui, geometry, editor, queue } = self;
+    fn follow_keys(&mut self, bar: &Response, index: usize) {
+        let Self { ui, geometry, editor, .. } = *self;
         let history = editor.history();
         let operation = &history.operations()[index];
         let can_restructure = editor.setup.freedom.structure;
@@ -200,14 +201,14 @@ impl Lanes<'_> {
             // The lock on the arrow keys takes effect only a frame after the focus arrives.
             ui.memory_mut(|memory| memory.move_focus(FocusDirection::None));
             if let Some(edit) = edit {
-                queue.push(HistoryEditorAction::Edit(edit));
+                self.actions.push(HistoryEditorAction::Edit(edit).into());
             }
         }
 
         if can_restructure
             && (is_pressed(Modifiers::NONE, Key::Delete) || is_pressed(Modifiers::NONE, Key::Backspace))
         {
-            queue.push(HistoryEditorAction::Edit(Edit::Remove { operation: index }));
+            self.actions.push(HistoryEditorAction::Edit(Edit::Remove { operation: index }).into());
         }
     }
 }

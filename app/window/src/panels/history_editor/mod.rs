@@ -9,7 +9,7 @@ mod models;
 pub(crate) mod page;
 mod proof;
 
-use actions::ActionQueue;
+use actions::Action;
 use drawing::theme::spacing;
 use eframe::egui::{Align, Layout, ScrollArea, Ui, vec2};
 use state::history_editor::editor::HistoryEditor;
@@ -20,7 +20,7 @@ const MIN_TWO_COLUMN_WIDTH: f32 = 800.0;
 const MODELS_WIDTH: f32 = 440.0;
 
 /// Fills the available space with the editor, which scrolls if it must.
-pub(crate) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
+pub(crate) fn show(ui: &mut Ui, editor: &HistoryEditor, actions: &mut Vec<Action>) {
     ScrollArea::vertical().id_salt("history editor").auto_shrink(false).show(ui, |ui| {
         let is_wide = ui.available_width() >= MIN_TWO_COLUMN_WIDTH;
         let margin = if is_wide { spacing::SECTION_GAP } else { spacing::STANDARD_GAP };
@@ -35,12 +35,12 @@ pub(crate) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
                 // Beside a lesson's text, a small screen needs its height for the proof more than for Undo.
                 let is_toolbar_first = is_wide || editor.setup.freedom.structure;
                 if is_toolbar_first {
-                    controls::show_toolbar(ui, editor, queue);
+                    controls::show_toolbar(ui, editor, actions);
                 }
-                lanes::show(ui, editor, queue);
-                show_verdicts(ui, editor, queue);
+                lanes::show(ui, editor, actions);
+                show_verdicts(ui, editor, actions);
                 if !is_toolbar_first {
-                    controls::show_toolbar(ui, editor, queue);
+                    controls::show_toolbar(ui, editor, actions);
                 }
             });
         });
@@ -48,18 +48,20 @@ pub(crate) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
     });
 }
 
-fn show_verdicts(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
+fn show_verdicts(ui: &mut Ui, editor: &HistoryEditor, actions: &mut Vec<Action>) {
     if ui.available_width() < MIN_TWO_COLUMN_WIDTH {
-        models::show(ui, editor, queue);
+        models::show(ui, editor, actions);
         ui.add_space(spacing::TIGHT_GAP);
-        return proof::show(ui, editor, queue);
+        return proof::show(ui, editor, actions);
     }
 
     ui.add_space(spacing::WIDE_GAP);
     ui.horizontal_top(|ui| {
         let size = vec2(MODELS_WIDTH, 0.0);
-        ui.allocate_ui_with_layout(size, Layout::top_down(Align::Min), |ui| models::show(ui, editor, queue));
+        ui.allocate_ui_with_layout(size, Layout::top_down(Align::Min), |ui| {
+            models::show(ui, editor, actions)
+        });
         ui.add_space(spacing::WIDE_GAP);
-        ui.vertical(|ui| proof::show(ui, editor, queue));
+        ui.vertical(|ui| proof::show(ui, editor, actions));
     });
 }

@@ -1,7 +1,8 @@
 //! The consistency models as nested sets, which are lit while the history is inside them.
 
+use actions::Action;
+use actions::HistoryEditorAction;
 use actions::verdict::Verdict;
-use actions::{ActionQueue, HistoryEditorAction};
 use drawing::icons;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets;
@@ -23,7 +24,7 @@ pub(super) fn verdict(proof: &Proof) -> (Verdict, &'static str) {
 }
 
 /// The session guarantees make up the outermost set. Inside it, each stronger model is nested in the one before.
-pub(super) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
+pub(super) fn show(ui: &mut Ui, editor: &HistoryEditor, actions: &mut Vec<Action>) {
     let shown = Model::ALL.into_iter().filter(|model| editor.setup.models.contains(model));
     let (sessions, nested): (Vec<Model>, Vec<Model>) = shown.partition(|model| model.is_session_guarantee());
 
@@ -68,7 +69,7 @@ pub(super) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
 
     for (model, rect) in labels {
         if show_label(ui, editor, model, rect) {
-            queue.push(HistoryEditorAction::ChooseModel(model));
+            actions.push(HistoryEditorAction::ChooseModel(model).into());
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The bar above the history editor on its own page.
 
 use actions::icon::Icon;
-use actions::{Action, ActionQueue, HistoryEditorAction};
+use actions::{Action, HistoryEditorAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Layout, Popup, Ui};
@@ -10,7 +10,7 @@ use state::history_editor::examples::EXAMPLES;
 
 use crate::panels::top_bar;
 
-pub(crate) fn show_bar(ui: &mut Ui, is_phone: bool, queue: &ActionQueue, actions: &mut Vec<Action>) {
+pub(crate) fn show_bar(ui: &mut Ui, is_phone: bool, actions: &mut Vec<Action>) {
     top_bar::page_bar(ui, is_phone).show(ui, |ui| {
         ui.horizontal_centered(|ui| {
             if is_phone {
@@ -22,7 +22,7 @@ pub(crate) fn show_bar(ui: &mut Ui, is_phone: bool, queue: &ActionQueue, actions
 
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 if widgets::icon_button(ui, Icon::Close, "Close the history editor", "").clicked() {
-                    actions.push(Action::Open(None));
+                    actions.push(Action::Close);
                 }
                 let share = if is_phone {
                     widgets::icon_button(ui, Icon::Link, "Share", "")
@@ -33,21 +33,21 @@ pub(crate) fn show_bar(ui: &mut Ui, is_phone: bool, queue: &ActionQueue, actions
                         .show(ui)
                 };
                 if share.clicked() {
-                    queue.push(HistoryEditorAction::CopyLink);
+                    actions.push(HistoryEditorAction::CopyLink.into());
                 }
-                show_examples(ui, queue);
+                show_examples(ui, actions);
             });
         });
     });
 }
 
-fn show_examples(ui: &mut Ui, queue: &ActionQueue) {
+fn show_examples(ui: &mut Ui, actions: &mut Vec<Action>) {
     let button = widgets::dropdown_button(ui, "Examples", "");
     Popup::menu(&button).show(|ui| {
         widgets::show_scrollable_menu(ui, &button, |ui| {
             for (index, example) in EXAMPLES.iter().enumerate() {
                 if ui.button(example.title).clicked() {
-                    queue.push(HistoryEditorAction::OpenExample(index));
+                    actions.push(HistoryEditorAction::OpenExample(index).into());
                     ui.close();
                 }
             }

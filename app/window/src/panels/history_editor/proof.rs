@@ -1,6 +1,7 @@
 //! The chosen model's proof in words, with a key to what the figure shows.
 
-use actions::{ActionQueue, HistoryEditorAction};
+use actions::Action;
+use actions::HistoryEditorAction;
 use drawing::theme::{self, FontWeight, TextSize};
 use drawing::widgets;
 use eframe::egui::accesskit::Live;
@@ -11,7 +12,7 @@ use state::history_editor::editor::HistoryEditor;
 use super::arrows::{self, Reason};
 use super::models;
 
-pub(super) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
+pub(super) fn show(ui: &mut Ui, editor: &HistoryEditor, actions: &mut Vec<Action>) {
     let (verdict, word) = models::verdict(editor.proof());
     let verb = if editor.proof().holds() == Some(true) { "" } else { "is " };
     let heading = format!("{} {verb}{word}", sim::kit::capitalized(editor.model.noun()));
@@ -21,7 +22,7 @@ pub(super) fn show(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
     let font = theme::text_font(TextSize::Subtitle, FontWeight::Regular);
     ui.label(RichText::new(sentence(editor)).font(font).line_height(Some(TextSize::Subtitle.line_height())));
 
-    show_client_switch(ui, editor, queue);
+    show_client_switch(ui, editor, actions);
     ui.label(theme::muted_text(
         ui,
         format!("The model requires that {}. {}", editor.model.rule(), key(editor)),
@@ -75,7 +76,7 @@ fn key(editor: &HistoryEditor) -> String {
 }
 
 /// Chooses whose order the proof of causal consistency shows.
-fn show_client_switch(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) {
+fn show_client_switch(ui: &mut Ui, editor: &HistoryEditor, actions: &mut Vec<Action>) {
     let (Proof::ClientOrders(orders), Some(shown)) = (editor.proof(), editor.client_order()) else { return };
     if orders.len() < 2 {
         return;
@@ -85,6 +86,6 @@ fn show_client_switch(ui: &mut Ui, editor: &HistoryEditor, queue: &ActionQueue) 
     let labels = Vec::from_iter(labels.iter().map(String::as_str));
     let selected = orders.iter().position(|order| order == shown).unwrap_or(0);
     if let Some(position) = widgets::segmented_control(ui, &labels, selected) {
-        queue.push(HistoryEditorAction::ChooseClient(orders[position].0));
+        actions.push(HistoryEditorAction::ChooseClient(orders[position].0).into());
     }
 }

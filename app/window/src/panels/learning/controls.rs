@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use actions::InternalAction;
+use actions::Action;
 use actions::icon::Icon;
 use actions::text_format::capitalize_first;
 use drawing::icons;
@@ -16,7 +16,6 @@ use eframe::egui::{
     StrokeKind, Ui, vec2,
 };
 use lessons::task::{Availability, Control, Offer};
-use state::State;
 
 use super::keyboard_focus::{focus_on_first_tab_press, request_focus_after_keyboard_press};
 
@@ -25,19 +24,19 @@ const PADDING: f32 = 10.0;
 const ICON_WIDTH: f32 = spacing::SMALL_ICON_SIZE + 2.0;
 
 /// Shows the controls. With `takes_focus`, the first one is where the keyboard starts.
-pub(super) fn show(ui: &mut Ui, state: &State, controls: &[Control], takes_focus: bool) {
-    let mut buttons = Buttons { state, takes_focus };
+pub(super) fn show(ui: &mut Ui, controls: &[Control], takes_focus: bool, actions: &mut Vec<Action>) {
+    let mut buttons = Buttons { takes_focus };
     // Plain buttons share a row with their neighbours.
     let rows = controls.chunk_by(|one, next| one.choices.is_empty() && next.choices.is_empty());
     for (index, row) in rows.enumerate() {
-        show_row(ui, index, |ui| row.iter().for_each(|control| buttons.show_control(ui, control)));
+        show_row(ui, index, |ui| row.iter().for_each(|control| buttons.show_control(ui, control, actions)));
     }
 
     // Repairs come below all the controls, so that no button moves when one appears.
     if controls.iter().any(|control| !control.repairs.is_empty()) {
         show_row(ui, controls.len(), |ui| {
             for repair in controls.iter().flat_map(|control| &control.repairs) {
-                buttons.show_button(ui, repair, &repair.name, Some(Icon::Restart));
+                buttons.show_button(ui, repair, &repair.name, Some(Icon::Restart), actions);
             }
         });
     }
@@ -55,16 +54,15 @@ fn show_row(ui: &mut Ui, index: usize, contents: impl FnOnce(&mut Ui)) {
     ui.add_space(spacing::TIGHT_GAP);
 }
 
-struct Buttons<'a> {
-    state: &'a State,
+struct Buttons {
     takes_focus: bool,
 }
 
-impl Buttons<'_> {
-    fn show_control(&mut self, ui: &mut Ui, control: &Control) {
+impl Buttons {
+    fn show_control(&mut self, ui: &mut Ui, control: &Control, actions: &mut Vec<Action>) {
         let Some((last, earlier)) = control.choices.split_last() else {
             for offer in &control.offers {
-                self.show_button(ui, offer, &offer.name, None);
+                self.show_button(ui, offer, &offer.name, None, actions);
             }
             return;
         };
@@ -84,12 +82,19 @@ impl Buttons<'_> {
         }
         ui.spacing_mut().item_spacing.x = gap;
         for (caption, offer) in last.iter().zip(&control.offers[combination * last.len()..]) {
-            self.show_button(ui, offer, caption, None);
+            self.show_button(ui, offer, caption, None, actions);
         }
         show_phrase(ui, &control.phrases[control.choices.len()]);
     }
 
-    fn show_button(&mut self, ui: &mut Ui, offer: &Offer, caption: &str, icon: Option<Icon>) {
+    fn show_button(
+        &mut self,
+        ui: &mut Ui,
+        offer: &Offer,
+        caption: &str,
+        icon: Option<Icon>,
+        actions: &mut Vec<Action>,
+    ) {
         let response = paint_button(ui, offer, caption, icon);
         if std::mem::take(&mut self.takes_focus) {
             focus_on_first_tab_press(ui, &response);
@@ -102,9 +107,9 @@ impl Buttons<'_> {
         };
         if response.clicked() {
             // A finger cannot hover, so pressing a disabled button says why it is.
-            self.state.queued_actions.push(match reason.clone() {
-                Some(reason) => InternalAction::ExplainControl(reason),
-                None => InternalAction::PressControl(offer.actions.clone()),
+            actions.push(match reason.clone() {
+                Some(reason) => Action::Toast(reason),
+                None => Action::PressControl(offer.actions.clone()),
             });
             request_focus_after_keyboard_press(ui, &response);
         }

@@ -1,12 +1,13 @@
 //! The end of a lesson: its recap, its sources and where to go next.
 
+use actions::Page;
 use actions::command::MenuCommand;
+use actions::page::PracticeSection;
 use actions::{Action, LessonAction, SidePanelTab};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::Ui;
 use state::learning::lesson::ActiveLesson;
-use state::pages::address::{Page, PracticeSection};
 use state::pages::routes::short_routes;
 use state::pages::{core_course, gallery};
 use state::storage::saved_state::SavedState;
@@ -47,7 +48,7 @@ pub(super) fn show(ui: &mut Ui, saved: &SavedState, active_lesson: &ActiveLesson
     if lesson.steps.iter().any(lessons::LessonStep::is_programming_exercise)
         && Button::secondary("More programming lessons").full_width().show(ui).clicked()
     {
-        actions.push(Page::Practice(PracticeSection::ProgrammingLessons).open_action());
+        actions.push(Action::Navigate(Page::Practice(PracticeSection::ProgrammingLessons)));
     }
     if Button::secondary("Copy link").full_width().show(ui).clicked() {
         actions.push(Action::Menu(MenuCommand::CopyLink));
@@ -88,8 +89,5 @@ fn link_for_suggested_next_activity(entry: &str, own_id: &str) -> Option<(String
     }
     // Settings distinguish links to the same lab, so they take precedence over the subtitle.
     let about = if set.is_empty() { lab.about().subtitle.to_owned() } else { set.join(", ") };
-    Some((
-        format!("{} · {about}", lab.about().title),
-        Action::OpenText(run.to_text(Some(sim::RunPosition::START), None)),
-    ))
+    Some((format!("{} · {about}", lab.about().title), Action::OpenRun(Box::new(run))))
 }

@@ -45,12 +45,12 @@ pub fn show_lesson_panel(
     active_lesson: &ActiveLesson,
     actions: &mut Vec<Action>,
 ) {
-    review::show_way_back(ui, state);
+    review::show_way_back(ui, state, actions);
     if let Some(reading) = &active_lesson.reading {
-        return notes::show_page(ui, state, reading, &state.queued_actions);
+        return notes::show_page(ui, state, reading, actions);
     }
     if let Some(harm) = active_lesson.shown_harm() {
-        return node_exercise::show_harm(ui, harm, &state.queued_actions);
+        return node_exercise::show_harm(ui, harm, actions);
     }
     let whole = ui.available_height();
     let is_compact = whole < COMPACT_PANEL_HEIGHT_THRESHOLD;
@@ -75,12 +75,12 @@ pub fn show_lesson_in_bottom_sheet(
     active_lesson: &ActiveLesson,
     actions: &mut Vec<Action>,
 ) {
-    review::show_way_back(ui, state);
+    review::show_way_back(ui, state, actions);
     if let Some(reading) = &active_lesson.reading {
-        return notes::show_page(ui, state, reading, &state.queued_actions);
+        return notes::show_page(ui, state, reading, actions);
     }
     if let Some(harm) = active_lesson.shown_harm() {
-        return node_exercise::show_harm(ui, harm, &state.queued_actions);
+        return node_exercise::show_harm(ui, harm, actions);
     }
     let height = ui.available_height();
     let mut renderer = LessonStepRenderer::new(ui, state, active_lesson, true);
@@ -215,7 +215,7 @@ impl<'a> LessonStepRenderer<'a> {
         let height = review::way_back_height(ui, self.state) + text_size.y + row + spacing::STANDARD_GAP;
         ui.data_mut(|data| data.insert_temp(id, height));
         if let Some(reminder) = reminder {
-            reminder.show(ui, self.state, &mut self.announcement);
+            reminder.show(ui, &mut self.announcement, actions);
         }
         ui.add_space(spacing::TIGHT_GAP);
         if self.is_compact {
@@ -324,7 +324,7 @@ impl<'a> LessonStepRenderer<'a> {
         }
 
         if let Some(departure) = self.departure {
-            notice::show_departure(ui, state, departure, self.style, &mut self.announcement);
+            notice::show_departure(ui, departure, self.style, &mut self.announcement, actions);
         }
         if shows_intro {
             let style = self.style.muted_if(phase == StepPhase::Done);
@@ -335,7 +335,7 @@ impl<'a> LessonStepRenderer<'a> {
         if let Some(shown) = state.shown_exercise().filter(|_| self.includes_exercise) {
             // Once the step is done, “Continue” has the place that the sheet keeps for “Check”.
             let show = if phase == StepPhase::Done { exercise::show } else { exercise::show_in_sheet };
-            show(ui, shown, &self.state.queued_actions);
+            show(ui, shown, actions);
         }
         if self.departure.is_some() && !is_by_hand {
             return self.show_end_if_finished(ui, actions);
@@ -469,7 +469,7 @@ impl<'a> LessonStepRenderer<'a> {
             if !self.is_compact {
                 show_divider(ui);
             }
-            goal.show_open(ui, self.state, self.style, &mut self.announcement);
+            goal.show_open(ui, self.style, &mut self.announcement, actions);
             // Below a long text, the controls would be out of sight. A phone's sheet grows for them, and opens at the title.
             if self.is_new_page && !self.is_compact {
                 ui.scroll_to_cursor_animation(None, ScrollAnimation::none());
@@ -634,7 +634,7 @@ impl<'a> LessonStepRenderer<'a> {
             );
         }
 
-        notes::show_links(ui, active_lesson, &self.state.queued_actions);
+        notes::show_links(ui, active_lesson, actions);
         self.show_end_if_finished(ui, actions);
     }
 
@@ -731,7 +731,7 @@ impl<'a> LessonStepRenderer<'a> {
         let Some(main) = active_lesson.main(&state.saved) else {
             if let Some(attempt) = &active_lesson.attempt {
                 if self.includes_exercise && !attempt.is_solved() {
-                    exercise::show_check_button(ui, &state.queued_actions);
+                    exercise::show_check_button(ui, actions);
                 }
                 return;
             }

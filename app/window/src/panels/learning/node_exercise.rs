@@ -1,8 +1,9 @@
 //! A “be the node” exercise: its case, choices and feedback, and the text beside the run that shows a mistake's harm.
 
+use actions::Action;
+use actions::StudyAction;
 use actions::icon::Icon;
 use actions::verdict::Verdict;
-use actions::{ActionQueue, InternalAction, StudyAction};
 use drawing::icons;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::whiteboard::show_still_panel;
@@ -24,7 +25,7 @@ const CHOICE_PADDING: f32 = 12.0;
 const ICON_SIZE: f32 = 18.0;
 
 /// Shows the current case.
-pub(super) fn show_attempt(ui: &mut Ui, attempt: &NodeAttempt, actions: &ActionQueue) {
+pub(super) fn show_attempt(ui: &mut Ui, attempt: &NodeAttempt, actions: &mut Vec<Action>) {
     let style = ProseStyle::reading(ui, false);
     let case = match &attempt.case {
         Ok(case) => case,
@@ -76,7 +77,7 @@ fn announce(ui: &Ui, label: &Response) {
 }
 
 /// Shows the choices side by side if they fit, and otherwise one below the other.
-fn show_choices(ui: &mut Ui, attempt: &NodeAttempt, case: &Case, actions: &ActionQueue) {
+fn show_choices(ui: &mut Ui, attempt: &NodeAttempt, case: &Case, actions: &mut Vec<Action>) {
     let choices = &case.question.choices;
     let count = choices.len() as f32;
     let shared_width = ((ui.available_width() - (count - 1.0) * spacing::STANDARD_GAP) / count).floor();
@@ -139,7 +140,7 @@ fn show_choices(ui: &mut Ui, attempt: &NodeAttempt, case: &Case, actions: &Actio
             }
             if response.clicked() {
                 request_focus_after_keyboard_press(ui, &response);
-                actions.push(InternalAction::Study(StudyAction::Choose(index)));
+                actions.push(Action::Study(StudyAction::Choose(index)));
             }
         }
     });
@@ -164,7 +165,7 @@ fn show_feedback(ui: &mut Ui, attempt: &NodeAttempt, case: &Case) {
     });
 }
 
-fn show_buttons(ui: &mut Ui, attempt: &NodeAttempt, actions: &ActionQueue) {
+fn show_buttons(ui: &mut Ui, attempt: &NodeAttempt, actions: &mut Vec<Action>) {
     let harm = attempt.harm().map(|_| ("See what goes wrong", StudyAction::OpenHarm));
     let buttons = harm.into_iter().chain([("Another case", StudyAction::AnotherExercise)]);
     ui.horizontal_wrapped(|ui| {
@@ -177,7 +178,7 @@ fn show_buttons(ui: &mut Ui, attempt: &NodeAttempt, actions: &ActionQueue) {
             }
             if button.clicked() {
                 request_focus_after_keyboard_press(ui, &button);
-                actions.push(InternalAction::Study(action));
+                actions.push(Action::Study(action));
             }
         }
         show_score(ui, attempt);
@@ -193,7 +194,7 @@ fn show_score(ui: &mut Ui, NodeAttempt { spec, correct_count, answer, .. }: &Nod
 }
 
 /// Shows what happens in the open run, which is that of `harm`, and below it the button that returns to the case.
-pub(super) fn show_harm(ui: &mut Ui, harm: &Harm, actions: &ActionQueue) {
+pub(super) fn show_harm(ui: &mut Ui, harm: &Harm, actions: &mut Vec<Action>) {
     let height = ui.available_height() - theme::control_height(ui) - spacing::WIDE_GAP;
     let area = ScrollArea::vertical().id_salt("harm").max_height(height.max(40.0));
     area.auto_shrink([false, true]).show(ui, |ui| {
@@ -211,6 +212,6 @@ pub(super) fn show_harm(ui: &mut Ui, harm: &Harm, actions: &ActionQueue) {
     focus_on_first_tab_press(ui, &back);
     if back.clicked() {
         request_focus_after_keyboard_press(ui, &back);
-        actions.push(InternalAction::Study(StudyAction::CloseNote));
+        actions.push(Action::Study(StudyAction::CloseNote));
     }
 }

@@ -1,6 +1,7 @@
 //! What the lesson panel says when the run on screen is not the one that the step describes, and the ways back.
 
-use actions::{InternalAction, StudyAction};
+use actions::Action;
+use actions::StudyAction;
 use drawing::theme::{self, FontWeight, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Id, Ui};
@@ -15,10 +16,10 @@ use super::prose::ProseStyle;
 /// Shows the card that takes the place of the step's question or explanation.
 pub(super) fn show_departure(
     ui: &mut Ui,
-    state: &State,
     departure: Departure,
     style: ProseStyle,
     announcement: &mut Announcement,
+    actions: &mut Vec<Action>,
 ) {
     let text = match departure {
         Departure::ChangedRun => "The run on screen is no longer the one that this step describes.",
@@ -41,7 +42,7 @@ pub(super) fn show_departure(
             .show(ui);
         if button.clicked() {
             request_focus_after_keyboard_press(ui, &button);
-            state.queued_actions.push(InternalAction::Study(StudyAction::ShowLessonsRun));
+            actions.push(Action::Study(StudyAction::ShowLessonsRun));
         }
     });
     ui.add_space(spacing::STANDARD_GAP);
@@ -85,7 +86,7 @@ impl Reminder {
         ui.data(|data| data.get_temp(self.height_id())).unwrap_or(theme::control_height(ui))
     }
 
-    pub(super) fn show(self, ui: &mut Ui, state: &State, announcement: &mut Announcement) {
+    pub(super) fn show(self, ui: &mut Ui, announcement: &mut Announcement, actions: &mut Vec<Action>) {
         let top = ui.cursor().top();
         let is_clicked = ui
             .horizontal_wrapped(|ui| {
@@ -108,7 +109,7 @@ impl Reminder {
             announcement.add(Part::Experiment, self.text);
         }
         if is_clicked {
-            state.queued_actions.push(InternalAction::Study(self.action));
+            actions.push(Action::Study(self.action));
         }
     }
 }

@@ -1,6 +1,6 @@
 //! A review's score, the links to what the learner should revise, and the way back from those links.
 
-use actions::{Action, InternalAction, LessonAction, StudyAction};
+use actions::{Action, LessonAction, StudyAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::Ui;
@@ -70,8 +70,8 @@ pub(super) fn way_back_height(ui: &Ui, state: &State) -> f32 {
 }
 
 /// Shows the button that returns to a review, if the learner came from one.
-pub(super) fn show_way_back(ui: &mut Ui, state: &State) {
+pub(super) fn show_way_back(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if state.review_to_return_to().is_some() && Button::secondary("Back to the review").show(ui).clicked() {
-        state.queued_actions.push(InternalAction::Study(StudyAction::ReturnToReview));
+        actions.push(Action::Study(StudyAction::ReturnToReview));
     }
 }

@@ -69,9 +69,9 @@ impl Goal {
     pub(super) fn show_open(
         &self,
         ui: &mut Ui,
-        state: &State,
         style: ProseStyle,
         announcement: &mut Announcement,
+        actions: &mut Vec<Action>,
     ) {
         let palette = theme::palette(ui);
         ui.horizontal_top(|ui| {
@@ -88,7 +88,7 @@ impl Goal {
             });
             announcement.add(Part::Miss, format!("{reason} Start again."));
         } else if !self.task.controls.is_empty() {
-            run::on_demand::call(|| controls::show(ui, state, &self.task.controls, !self.has_begun));
+            run::on_demand::call(|| controls::show(ui, &self.task.controls, !self.has_begun, actions));
         }
     }
 

@@ -171,7 +171,7 @@ impl ConsistencyModelsPage {
                 (other, _) => other,
             };
             actions.push(to);
-            actions.push(Action::Open(None));
+            actions.push(Action::Close);
         }
     }
 }
@@ -222,7 +222,7 @@ fn show_summary_and_legend(ui: &mut Ui, state: &State, map: &ModelStatusMap, act
     }
     ui.label(theme::body_text(told));
     if widgets::wrapped_link(ui, "Try the models on a small history of your own").clicked() {
-        actions.push(state::history_editor::address::open_action());
+        actions.push(Action::OpenHistoryEditor);
     }
     ui.add_space(spacing::TIGHT_GAP);
     ui.horizontal_wrapped(|ui| {

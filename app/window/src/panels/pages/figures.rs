@@ -570,7 +570,7 @@ mod tests {
         run.end = sim::Time::millis(4_000);
         let mut state = State::new(Playback::new(run), saved);
         state.playback.jump_to(sim::RunPosition::end_of(sim::Time::millis(2_690)));
-        state.overlay = Some(actions::AppPage::Figures);
+        state.overlay = Some(actions::Overlay::Figures);
         state
     }
 

@@ -6,7 +6,7 @@ use actions::icon::Icon;
 use actions::text_format::format_count_with_noun;
 use actions::verdict::Verdict;
 use actions::within::Within;
-use actions::{Action, AppPage, Selection};
+use actions::{Action, Overlay, Selection};
 use check::check::GuaranteeResult;
 use drawing::icons;
 use drawing::shortcuts::shortcut_label;
@@ -213,7 +213,7 @@ fn show_check_results(ui: &mut Ui, history: &ImportedHistorySession, actions: &m
         ui.add_space(spacing::STANDARD_GAP);
         if Button::secondary(MenuCommand::ShowConsistencyModels.entry().label).full_width().show(ui).clicked()
         {
-            actions.push(Action::Open(Some(AppPage::ConsistencyModels)));
+            actions.push(Action::Open(Overlay::ConsistencyModels));
         }
         show_import_notes(ui, history);
     });

@@ -11,9 +11,9 @@ pub(crate) mod welcome;
 use actions::command::{CommandCategory, MenuCommand};
 use actions::icon::Icon;
 use actions::within::Within;
-use actions::{Action, AppPage, AppStateBackupAction};
+use actions::{Action, AppStateBackupAction, Overlay};
+use drawing::shortcuts::shortcut_label;
 use drawing::shortcuts::shortcuts;
-use drawing::shortcuts::{debug_shortcut_label, shortcut_label};
 use drawing::theme::{self, spacing};
 use drawing::widgets;
 use eframe::egui::Key::{ArrowDown, ArrowUp, PageDown, PageUp};
@@ -50,9 +50,9 @@ pub fn show_current_modal_page(
     let frame = Frame::popup(ui.style()).inner_margin(Margin::same(spacing::PANEL_MARGIN));
     let modal = Modal::new(Id::unique("page")).frame(frame).show(ui.ctx(), |ui| {
         let widest = match page {
-            AppPage::Figures => figures::MAX_PAGE_WIDTH,
-            AppPage::ConsistencyModels => consistency_models::MAX_PAGE_WIDTH,
-            AppPage::AssignmentInstructions
+            Overlay::Figures => figures::MAX_PAGE_WIDTH,
+            Overlay::ConsistencyModels => consistency_models::MAX_PAGE_WIDTH,
+            Overlay::AssignmentInstructions
                 if state.assignment.as_ref().is_some_and(|it| it.has_long_handout()) =>
             {
                 760.0
@@ -64,12 +64,12 @@ pub fn show_current_modal_page(
             widgets::heading(ui, 2, theme::title_text(page_title(page, state)));
             ui.with_layout(eframe::egui::Layout::right_to_left(eframe::egui::Align::Center), |ui| {
                 if widgets::icon_button(ui, Icon::Close, "Close", "Esc").clicked() {
-                    actions.push(Action::Open(None));
+                    actions.push(Action::Close);
                 }
             });
         });
         ui.add_space(spacing::STANDARD_GAP);
-        let large = matches!(page, AppPage::Figures | AppPage::ConsistencyModels);
+        let large = matches!(page, Overlay::Figures | Overlay::ConsistencyModels);
         let tall = (room.y - if large { 110.0 } else { 160.0 }).max(120.0);
         // Use the full available height when the content needs it.
         let area = ScrollArea::vertical().id_salt((page as u8, state.run_navigation_index()));
@@ -77,33 +77,32 @@ pub fn show_current_modal_page(
             scroll_by_keys(ui, tall);
             match page {
                 // These take the run's place, and are not modal.
-                AppPage::Home | AppPage::Labs | AppPage::Lessons | AppPage::FailureGallery => {}
-                AppPage::UserViolationList => show_violations_caused_by_user(ui, &state.saved, actions),
-                AppPage::Glossary => pages.glossary.show(ui, state.lab()),
-                AppPage::Settings => {
+                Overlay::UserViolationList => show_violations_caused_by_user(ui, &state.saved, actions),
+                Overlay::Glossary => pages.glossary.show(ui, state.lab()),
+                Overlay::Settings => {
                     show_session_recovery_options(ui, state, actions);
                     show_manual_link(ui);
                     // The dialog would hide the message that reports the result.
                     if progress_file::show_links(ui, state, actions) {
-                        actions.push(Action::Open(None));
+                        actions.push(Action::Close);
                     }
                     ui.add_space(spacing::TIGHT_GAP);
                     show_preferences(ui, &mut preferences);
                 }
-                AppPage::Figures => pages.figures.show(ui, state, actions),
-                AppPage::ConsistencyModels => pages.consistency_models.show(ui, state, actions),
-                AppPage::CreateAssignment => pages.assignment.show(ui, state, actions),
-                AppPage::AssignmentInstructions => submission::show_assignment_task(ui, state, actions),
-                AppPage::SubmitAssignment => pages.submission.show(ui, state, actions),
+                Overlay::Figures => pages.figures.show(ui, state, actions),
+                Overlay::ConsistencyModels => pages.consistency_models.show(ui, state, actions),
+                Overlay::CreateAssignment => pages.assignment.show(ui, state, actions),
+                Overlay::AssignmentInstructions => submission::show_assignment_task(ui, state, actions),
+                Overlay::SubmitAssignment => pages.submission.show(ui, state, actions),
             }
         });
     });
     // A problem's result opens by itself, so a click that was meant for the workbench must not dismiss it.
-    let is_result = page == AppPage::AssignmentInstructions
+    let is_result = page == Overlay::AssignmentInstructions
         && (state.is_puzzle_out_of_time()
             || state.assignment.as_ref().is_some_and(|it| it.winning_score().is_some()));
     if modal.should_close() && !(is_result && modal.backdrop_response.clicked()) {
-        actions.push(Action::Open(None));
+        actions.push(Action::Close);
     }
     (preferences != state.saved.preferences).then_some(preferences)
 }
@@ -121,21 +120,20 @@ pub(super) fn scroll_by_keys(ui: &Ui, page_height: f32) {
 }
 
 /// Returns a page's title. If an app command (a menu item) opens the page, the title is that command's label.
-fn page_title(page: AppPage, state: &State) -> &'static str {
+fn page_title(page: Overlay, state: &State) -> &'static str {
     let is_problem = state.assignment.as_ref().is_some_and(|open| open.scheme.practice.is_problem());
     let is_stage = state.assignment.as_ref().is_some_and(|open| open.stage().is_some());
     match page {
-        AppPage::AssignmentInstructions if is_problem => "Practice",
-        AppPage::AssignmentInstructions if is_stage => "The project",
-        AppPage::Home | AppPage::Labs | AppPage::Lessons | AppPage::FailureGallery => "Home",
-        AppPage::UserViolationList => MenuCommand::ShowCausedFailures.entry().label,
-        AppPage::Glossary => MenuCommand::ShowGlossary.entry().label,
-        AppPage::Settings => MenuCommand::ShowPreferences.entry().label,
-        AppPage::Figures => MenuCommand::ShowFigures.entry().label,
-        AppPage::ConsistencyModels => MenuCommand::ShowConsistencyModels.entry().label,
-        AppPage::CreateAssignment => MenuCommand::CreateAssignment.entry().label,
-        AppPage::AssignmentInstructions => "Your assignment",
-        AppPage::SubmitAssignment => "Submit your work",
+        Overlay::AssignmentInstructions if is_problem => "Practice",
+        Overlay::AssignmentInstructions if is_stage => "The project",
+        Overlay::UserViolationList => MenuCommand::ShowCausedFailures.entry().label,
+        Overlay::Glossary => MenuCommand::ShowGlossary.entry().label,
+        Overlay::Settings => MenuCommand::ShowPreferences.entry().label,
+        Overlay::Figures => MenuCommand::ShowFigures.entry().label,
+        Overlay::ConsistencyModels => MenuCommand::ShowConsistencyModels.entry().label,
+        Overlay::CreateAssignment => MenuCommand::CreateAssignment.entry().label,
+        Overlay::AssignmentInstructions => "Your assignment",
+        Overlay::SubmitAssignment => "Submit your work",
     }
 }
 
@@ -253,22 +251,6 @@ fn show_preferences(ui: &mut Ui, preferences: &mut Preferences) {
             });
         ui.add_space(spacing::STANDARD_GAP);
     }
-    ui.label(theme::heading_text("Debugging"));
-    Grid::new("debugging").num_columns(2).spacing(vec2(spacing::WIDE_GAP, spacing::TIGHT_GAP)).show(
-        ui,
-        |ui| {
-            for info in &actions::DEBUG_COMMANDS {
-                let shortcut = debug_shortcut_label(ui.ctx(), info.command);
-                if shortcut.is_empty() {
-                    continue;
-                }
-                widgets::shortcut_keycap(ui, &shortcut);
-                ui.label(theme::body_text(info.label)).on_hover_text(info.tooltip);
-                ui.end_row();
-            }
-        },
-    );
-    ui.add_space(spacing::STANDARD_GAP);
     ui.label(theme::secondary_text(
         ui,
         "Press 1 to 9 to select a node, or hold Shift to add it to the selection. Esc clears the selection.",

@@ -1,8 +1,9 @@
 //! The welcome screen: a small running cluster, a short introduction and one button. It is really the first step of the first
 //! lesson.
 
+use actions::Page;
 use actions::within::Within;
-use actions::{Action, AppPage, LessonAction, SidePanelTab};
+use actions::{Action, LessonAction, SidePanelTab};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Layout, Rect, Ui, pos2, vec2};
@@ -124,18 +125,18 @@ fn show_footer_links(ui: &mut Ui, playback: &Playback, actions: &mut Vec<Action>
             ui.spacing_mut().item_spacing.x =
                 if width < 372.0 { spacing::STANDARD_GAP } else { spacing::WIDE_GAP };
             if widgets::text_link(ui, "Lessons").clicked() {
-                actions.push(Action::Open(Some(AppPage::Lessons)));
+                actions.push(Action::Navigate(Page::LESSONS));
             }
             if widgets::text_link(ui, "Practice").on_hover_text("Solve puzzles and find bugs").clicked() {
-                actions.push(state::pages::address::Page::PRACTICE.open_action());
+                actions.push(Action::Navigate(actions::Page::PRACTICE));
             }
             if widgets::text_link(ui, "Labs").clicked() {
-                actions.push(Action::Open(Some(AppPage::Labs)));
+                actions.push(Action::Navigate(Page::Labs));
             }
             let failures = widgets::text_link(ui, "Failures");
             if failures.on_hover_text("See how Redis, Postgres, Cassandra, etcd and Kafka can fail").clicked()
             {
-                actions.push(Action::Open(Some(AppPage::FailureGallery)));
+                actions.push(Action::Navigate(Page::Failures));
             }
             if widgets::text_link(ui, "Break something")
                 .on_hover_text("Skip the lesson and open the lab with all its controls")

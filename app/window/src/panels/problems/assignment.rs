@@ -1,7 +1,7 @@
 //! The assignment bar below the top bar, and the page for creating an assignment.
 
 use actions::Action;
-use actions::AppPage as Over;
+use actions::Overlay as Over;
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Layout, Response, RichText, TextStyle, TextWrapMode, Ui, WidgetText};
@@ -42,7 +42,7 @@ pub fn show_assignment_bar(
             }
             let submit = if done { Button::primary("Submit") } else { Button::secondary("Submit") };
             if active_assignment.can_submit() && submit.show(ui).clicked() {
-                actions.push(Action::Open(Some(Over::SubmitAssignment)));
+                actions.push(Action::Open(Over::SubmitAssignment));
             }
             // Beside a board, the task is always in view.
             let is_task_shown = state.is_board_shown() && !done && !theme::is_touch_mode(ui);
@@ -52,7 +52,7 @@ pub fn show_assignment_bar(
                     || active_assignment.attempt.is_some())
                 && Button::secondary(task_label).show(ui).clicked()
             {
-                actions.push(Action::Open(Some(Over::AssignmentInstructions)));
+                actions.push(Action::Open(Over::AssignmentInstructions));
             }
             show_counters(ui, active_assignment, state.playback.run());
             ui.with_layout(Layout::left_to_right(Align::Center), |ui| {

@@ -1,6 +1,7 @@
 //! The notice that the open work came with a link, with the ways to the learner's own.
 
-use actions::{ActionQueue, InternalAction, WorkAction};
+use actions::Action;
+use actions::WorkAction;
 use drawing::theme::{self, spacing};
 use drawing::widgets;
 use eframe::egui::{Frame, Margin, Panel, Ui};
@@ -17,19 +18,21 @@ pub(crate) fn has_bar(state: &State) -> bool {
 }
 
 /// Shows that bar, if there is one.
-pub(crate) fn show_bar(ui: &mut Ui, state: &State) {
+pub(crate) fn show_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if has_bar(state) {
         let frame = Frame::new().fill(theme::palette(ui).raised).inner_margin(Margin::symmetric(12, 4));
-        Panel::top("linked work").resizable(false).frame(frame).show(ui, |ui| show_notice(ui, state));
+        Panel::top("linked work")
+            .resizable(false)
+            .frame(frame)
+            .show(ui, |ui| show_notice(ui, state, actions));
     }
 }
 
 /// Shows the notice. The open work must be from a link.
-pub(crate) fn show_notice(ui: &mut Ui, state: &State) {
-    let queue = &state.queued_actions;
+pub(crate) fn show_notice(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     match &state.assignment {
-        Some(open) => show_assignment_notice(ui, &state.saved, open, queue),
-        None => show_text_and_links(ui, "This is from a link. It is not your saved program.", true, queue),
+        Some(open) => show_assignment_notice(ui, &state.saved, open, actions),
+        None => show_text_and_links(ui, "This is from a link. It is not your saved program.", true, actions),
     }
 }
 
@@ -38,7 +41,7 @@ pub(super) fn show_assignment_notice(
     ui: &mut Ui,
     saved: &SavedState,
     open: &ActiveAssignment,
-    queue: &ActionQueue,
+    actions: &mut Vec<Action>,
 ) {
     if !open.shows_outside_work() {
         return;
@@ -47,18 +50,18 @@ pub(super) fn show_assignment_notice(
     let start = open.definition().given.as_ref().map(|given| &given.run);
     let has_program = start.is_some_and(|run| run.lab().code(&run.parameters).is_some());
     let can_adopt = has_program || !saved.is_other_students(open);
-    show_text_and_links(ui, "This is from a link. It is not your saved work.", can_adopt, queue);
+    show_text_and_links(ui, "This is from a link. It is not your saved work.", can_adopt, actions);
 }
 
-fn show_text_and_links(ui: &mut Ui, text: &str, can_adopt: bool, queue: &ActionQueue) {
-    let show_links = |ui: &mut Ui| {
+fn show_text_and_links(ui: &mut Ui, text: &str, can_adopt: bool, actions: &mut Vec<Action>) {
+    let mut show_links = |ui: &mut Ui| {
         ui.spacing_mut().item_spacing.x = spacing::WIDE_GAP;
         if widgets::text_link(ui, OWN_WORK_LABEL).clicked() {
-            queue.push(InternalAction::Work(WorkAction::OpenOwn));
+            actions.push(Action::Work(WorkAction::OpenOwn));
         }
         let tip = "Continue with this as your work. What you had before is kept, and you can load it again.";
         if can_adopt && widgets::text_link(ui, ADOPT_LABEL).on_hover_text(tip).clicked() {
-            queue.push(InternalAction::Work(WorkAction::AdoptLinked));
+            actions.push(Action::Work(WorkAction::AdoptLinked));
         }
     };
 

@@ -30,7 +30,7 @@ pub(crate) fn show_list(ui: &mut Ui, state: &State, suite: &TestSuite, actions: 
                 false => (Button::secondary("Run all tests"), TestAction::RunAll),
             };
             if button.show(ui).clicked() {
-                state.queued_actions.push(action);
+                actions.push(action.into());
             }
             ui.with_layout(Layout::left_to_right(Align::Center), |ui| show_total(ui, suite.marks()));
         });
@@ -40,7 +40,7 @@ pub(crate) fn show_list(ui: &mut Ui, state: &State, suite: &TestSuite, actions: 
         && let Some(next) = project::stage_after(stage).filter(|_| suite.is_passed())
         && widgets::wrapped_link(ui, &format!("Continue with “{}”", next.title)).clicked()
     {
-        actions.push(project::open_stage_action(next));
+        actions.push(Action::OpenStage(next.id));
     }
     for (index, test) in suite.tests().iter().enumerate() {
         ui.separator();
@@ -52,7 +52,7 @@ pub(crate) fn show_list(ui: &mut Ui, state: &State, suite: &TestSuite, actions: 
                     let is_idle = !matches!(status, TestStatus::Waiting | TestStatus::Running(_));
                     let run = ui.add_enabled_ui(is_idle, |ui| widgets::text_link(ui, "Run")).inner;
                     if run.accessible_name(format!("Run {}", test.name)).clicked() {
-                        state.queued_actions.push(TestAction::Run(index));
+                        actions.push(TestAction::Run(index).into());
                     }
                     if show_name_and_result(ui, test, status, Some(is_expanded)).clicked() {
                         is_expanded ^= true;
@@ -64,7 +64,7 @@ pub(crate) fn show_list(ui: &mut Ui, state: &State, suite: &TestSuite, actions: 
                 ui.add_space(ICON_COLUMN_WIDTH);
                 ui.vertical(|ui| {
                     show_description(ui, test, is_expanded);
-                    show_outcome(ui, state, (index, test), status);
+                    show_outcome(ui, (index, test), status, actions);
                 });
             });
         });
@@ -261,14 +261,19 @@ fn show_description(ui: &mut Ui, test: &NamedTest, is_expanded: bool) {
     }
 }
 
-fn show_outcome(ui: &mut Ui, state: &State, (index, test): (usize, &NamedTest), status: TestStatus<'_>) {
+fn show_outcome(
+    ui: &mut Ui,
+    (index, test): (usize, &NamedTest),
+    status: TestStatus<'_>,
+    actions: &mut Vec<Action>,
+) {
     show_progress(ui, status);
     if let TestStatus::Finished(result) = status {
         show_reason(ui, result);
         if result.failure().is_some() && !is_program_invalid(result) {
             let debug = Button::secondary("Debug this failure").show(ui);
             if debug.accessible_name(format!("Debug this failure of {}", test.name)).clicked() {
-                state.queued_actions.push(TestAction::Debug(index));
+                actions.push(TestAction::Debug(index).into());
             }
         }
     }

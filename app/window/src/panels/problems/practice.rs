@@ -1,17 +1,17 @@
 //! The parts that all practice problems share: the clues, and the score and debrief after a win.
 
+use actions::Page;
+use actions::ProblemKind;
 use actions::verdict::Verdict;
-use actions::{Action, ActionQueue, InternalAction, LessonAction, WorkAction};
+use actions::{Action, LessonAction, WorkAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Id, Ui, accesskit};
 use sim::kit::pluralize;
 use state::State;
-use state::pages::address::Page;
 use state::pages::routes::{self, Route, Stop};
 use state::problems::assignment::ActiveAssignment;
-use state::problems::practice::ProblemKind;
-use state::problems::project::open_stage_action;
+
 use state::problems::record::Fact;
 use state::storage::saved_state::SavedState;
 
@@ -32,9 +32,9 @@ pub(super) fn show_status(ui: &mut Ui, saved: &SavedState, open: &ActiveAssignme
 pub(in crate::panels) fn leave(open: &ActiveAssignment, actions: &mut Vec<Action>) {
     actions.push(Action::Assign(None));
     if open.scheme.practice.is_problem() {
-        actions.push(Page::problems(open.kind()).open_action());
+        actions.push(Action::Navigate(Page::problems(open.kind())));
     } else if open.stage().is_some() {
-        actions.push(Page::Project.open_action());
+        actions.push(Action::Navigate(Page::Project));
     }
 }
 
@@ -103,13 +103,13 @@ pub(super) fn show_puzzle_attempt(
     ui.add_space(spacing::STANDARD_GAP);
     ui.horizontal_wrapped(|ui| {
         if resume.show(ui).clicked() {
-            actions.push(Action::Open(None));
+            actions.push(Action::Close);
         }
         if !open.shows_outside_work() && restart.show(ui).clicked() {
-            state.queued_actions.push(InternalAction::Work(WorkAction::Restart));
+            actions.push(Action::Work(WorkAction::Restart));
         }
     });
-    show_clues(ui, &state.saved, open, &state.queued_actions);
+    show_clues(ui, &state.saved, open, actions);
 }
 
 pub(super) fn show_feedback(ui: &mut Ui, heading_level: usize, text: &str) {
@@ -123,7 +123,7 @@ pub(in crate::panels) fn show_clues(
     ui: &mut Ui,
     saved: &SavedState,
     open: &ActiveAssignment,
-    queue: &ActionQueue,
+    actions: &mut Vec<Action>,
 ) {
     /// Marks that a clue has just been asked for, and should be scrolled into view.
     #[derive(Clone, Default)]
@@ -142,7 +142,7 @@ pub(in crate::panels) fn show_clues(
     if shown < practice.clues.len() {
         ui.add_space(spacing::STANDARD_GAP);
         if widgets::text_link(ui, if shown == 0 { "Show a clue" } else { "Show another clue" }).clicked() {
-            queue.push(InternalAction::Work(WorkAction::RevealClue(shown)));
+            actions.push(Action::Work(WorkAction::RevealClue(shown)));
             ui.data_mut(|data| {
                 data.insert_temp(id, NewClue);
             });
@@ -150,9 +150,9 @@ pub(in crate::panels) fn show_clues(
     }
 }
 
-pub(super) fn show_restart_link(ui: &mut Ui, queue: &ActionQueue) {
+pub(super) fn show_restart_link(ui: &mut Ui, actions: &mut Vec<Action>) {
     if widgets::text_link(ui, "Start again").clicked() {
-        queue.push(InternalAction::Work(WorkAction::Restart));
+        actions.push(Action::Work(WorkAction::Restart));
     }
 }
 
@@ -161,7 +161,7 @@ pub(super) fn show_other_copies(
     ui: &mut Ui,
     saved: &SavedState,
     open: &ActiveAssignment,
-    queue: &ActionQueue,
+    actions: &mut Vec<Action>,
 ) {
     let copies = run::on_demand::call(|| saved.other_copies(open));
     if copies.is_empty() || open.shows_outside_work() {
@@ -173,7 +173,7 @@ pub(super) fn show_other_copies(
     ));
     for (index, copy) in copies.iter().enumerate() {
         if widgets::wrapped_link(ui, &format!("Restore copy {} ({})", index + 1, copy.summary)).clicked() {
-            queue.push(InternalAction::Work(WorkAction::Restore(copy.text.to_owned())));
+            actions.push(Action::Work(WorkAction::Restore(copy.text.to_owned())));
         }
     }
     ui.add_space(spacing::STANDARD_GAP);
@@ -211,7 +211,6 @@ pub(super) fn show_debrief(
     saved: &SavedState,
     open: &ActiveAssignment,
     (score, violation): (usize, Option<&str>),
-    queue: &ActionQueue,
     actions: &mut Vec<Action>,
 ) {
     let practice = &open.scheme.practice;
@@ -232,7 +231,7 @@ pub(super) fn show_debrief(
     if let Some(lesson) = practice.lesson.as_deref().and_then(lessons::find) {
         ui.add_space(spacing::TIGHT_GAP);
         if widgets::wrapped_link(ui, &format!("Lesson: {}", lesson.title)).clicked() {
-            actions.extend([Action::Open(None), Action::Lesson(LessonAction::Begin(lesson.id.clone()))]);
+            actions.extend([Action::Close, Action::Lesson(LessonAction::Begin(lesson.id.clone()))]);
         }
     }
     let is_begun = |stop: &Stop| matches!(stop, Stop::Lesson(lesson) if saved.progress.get(&lesson.id).is_some_and(|it| !it.done.is_empty()));
@@ -242,7 +241,7 @@ pub(super) fn show_debrief(
     if let Some(stage) = saved.next_stage().filter(|_| open.kind() == ProblemKind::FindTheBug)
         && widgets::wrapped_link(ui, &format!("Build a store of your own: {}", stage.title)).clicked()
     {
-        actions.push(open_stage_action(stage));
+        actions.push(Action::OpenStage(stage.id));
     }
     ui.add_space(spacing::STANDARD_GAP);
     ui.horizontal_wrapped(|ui| {
@@ -258,13 +257,13 @@ pub(super) fn show_debrief(
             _ => "Start again",
         };
         if !open.shows_outside_work() && Button::secondary(restart).show(ui).clicked() {
-            queue.push(InternalAction::Work(WorkAction::Restart));
+            actions.push(Action::Work(WorkAction::Restart));
         }
         if Button::secondary("All problems").show(ui).clicked() {
-            actions.push(Page::problems(open.kind()).open_action());
+            actions.push(Action::Navigate(Page::problems(open.kind())));
         }
         if open.attempt.is_none() && Button::secondary("Look at the run").show(ui).clicked() {
-            actions.push(Action::Open(None));
+            actions.push(Action::Close);
         }
     });
 }

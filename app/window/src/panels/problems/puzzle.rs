@@ -1,7 +1,7 @@
 //! A puzzle's side column. It shows the task, and docks the selection card so that it does not cover the run.
 
 use actions::verdict::Verdict;
-use actions::{Action, AppPage, InternalAction, Selection, SidePanelTab, WorkAction};
+use actions::{Action, Overlay, Selection, SidePanelTab, WorkAction};
 use drawing::theme;
 use drawing::widgets;
 use eframe::egui::{ScrollArea, Ui};
@@ -38,13 +38,13 @@ pub(crate) fn show_column(
             widgets::full_width_separator(ui);
         }
         widgets::heading(ui, 2, theme::heading_text(format!("Task: {}", open.definition().title)));
-        practice::show_other_copies(ui, &state.saved, open, &state.queued_actions);
+        practice::show_other_copies(ui, &state.saved, open, actions);
         submission::show_task_text(ui, open, &state.playback);
         submission::show_requirements(ui, open, state.playback.run());
         if open.command_count(state.playback.run()) > 0 {
             show_shortfalls(ui, state, open);
             if open.can_restart() {
-                practice::show_restart_link(ui, &state.queued_actions);
+                practice::show_restart_link(ui, actions);
             }
         } else if !has_card {
             practice::show_controls_help(ui, state, open);
@@ -52,7 +52,7 @@ pub(crate) fn show_column(
         if state.has_editor() && widgets::text_link(ui, "Show the program").clicked() {
             actions.push(Action::ShowTab(SidePanelTab::CodeEditor));
         }
-        practice::show_clues(ui, &state.saved, open, &state.queued_actions);
+        practice::show_clues(ui, &state.saved, open, actions);
     });
 }
 
@@ -70,7 +70,7 @@ pub(crate) fn show_board_column(
     actions: &mut Vec<Action>,
 ) {
     // A dialog with the same task may be in front.
-    if state.overlay == Some(AppPage::AssignmentInstructions) && !open.is_passed() {
+    if state.overlay == Some(Overlay::AssignmentInstructions) && !open.is_passed() {
         return;
     }
     theme::keep_scroll_bars_visible(ui);
@@ -78,7 +78,7 @@ pub(crate) fn show_board_column(
         if open.is_solved_by_other_run(state.playback.run()) {
             ui.label(theme::body_text("You have solved this problem, but with other moves than these."));
             if widgets::text_link(ui, "Show my solution").clicked() {
-                state.queued_actions.push(InternalAction::Work(WorkAction::ShowSolution));
+                actions.push(Action::Work(WorkAction::ShowSolution));
             }
             widgets::full_width_separator(ui);
         } else if open.is_passed() {
@@ -92,7 +92,7 @@ pub(crate) fn show_board_column(
         }
 
         widgets::heading(ui, 2, theme::heading_text(format!("Task: {}", open.definition().title)));
-        practice::show_other_copies(ui, &state.saved, open, &state.queued_actions);
+        practice::show_other_copies(ui, &state.saved, open, actions);
         submission::show_task_text(ui, open, &state.playback);
         submission::show_requirements(ui, open, state.playback.run());
         if !state.own_moves().is_empty() {
@@ -100,10 +100,10 @@ pub(crate) fn show_board_column(
                 show_shortfalls(ui, state, open);
             }
             if open.can_restart() {
-                practice::show_restart_link(ui, &state.queued_actions);
+                practice::show_restart_link(ui, actions);
             }
         }
-        practice::show_clues(ui, &state.saved, open, &state.queued_actions);
+        practice::show_clues(ui, &state.saved, open, actions);
         moves::show_played_moves(ui, state, actions);
     });
 }

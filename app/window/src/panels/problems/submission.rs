@@ -2,7 +2,7 @@
 
 use actions::text_format::bind_units;
 use actions::within::Within;
-use actions::{Action, AppPage, InternalAction, WorkAction};
+use actions::{Action, Overlay, WorkAction};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Id, Key, Ui};
@@ -21,18 +21,11 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<Action
     if open.needs_student() {
         return ask_for_student(ui, state, open, actions);
     }
-    show_assignment_notice(ui, &state.saved, open, &state.queued_actions);
-    super::practice::show_other_copies(ui, &state.saved, open, &state.queued_actions);
+    show_assignment_notice(ui, &state.saved, open, actions);
+    super::practice::show_other_copies(ui, &state.saved, open, actions);
     if let Some(score) = open.winning_score() {
         let violation = state.last_move().and_then(|effects| effects.violation.as_deref());
-        super::practice::show_debrief(
-            ui,
-            &state.saved,
-            open,
-            (score, violation),
-            &state.queued_actions,
-            actions,
-        );
+        super::practice::show_debrief(ui, &state.saved, open, (score, violation), actions);
         return crate::panels::code::coverage::show_report(ui, state, actions);
     }
     if let Some(student) = &open.scheme.student {
@@ -52,7 +45,7 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<Action
     if starts_at_top {
         ui.add_space(spacing::TIGHT_GAP);
         show_start_buttons(ui, state, actions);
-        show_restart_link(ui, state);
+        show_restart_link(ui, state, actions);
         ui.add_space(spacing::STANDARD_GAP);
     }
     show_task_text(ui, open, &state.playback);
@@ -74,35 +67,35 @@ pub fn show_assignment_task(ui: &mut Ui, state: &State, actions: &mut Vec<Action
     if !is_run_done && !starts_at_top {
         show_start_buttons(ui, state, actions);
     }
-    super::practice::show_clues(ui, &state.saved, open, &state.queued_actions);
+    super::practice::show_clues(ui, &state.saved, open, actions);
     if !starts_at_top {
-        show_restart_link(ui, state);
+        show_restart_link(ui, state, actions);
     }
     show_exercises(ui, open, actions);
     if is_run_done && Button::primary("Submit").show(ui).clicked() {
-        actions.push(Action::Open(Some(AppPage::SubmitAssignment)));
+        actions.push(Action::Open(Overlay::SubmitAssignment));
     }
 }
 
-fn show_restart_link(ui: &mut Ui, state: &State) {
+fn show_restart_link(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if state.can_restart_work() {
-        super::practice::show_restart_link(ui, &state.queued_actions);
+        super::practice::show_restart_link(ui, actions);
     }
 }
 
 /// Shows “Start”, and offers a stage of the project the learner's files from the stage before it.
 fn show_start_buttons(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let Some(carried) = run::on_demand::call(|| state.files_to_carry_forward()) else {
-        return actions.extend(Button::primary("Start").show(ui).clicked().then_some(Action::Open(None)));
+        return actions.extend(Button::primary("Start").show(ui).clicked().then_some(Action::Close));
     };
     let (names, number) = (sim::kit::join_as_prose_list(&carried.names), carried.from.number);
     ui.label(theme::muted_text(ui, format!("You can continue with your {names} from stage {number}.")));
     ui.horizontal_wrapped(|ui| {
         if Button::primary("Start from my files").show(ui).clicked() {
-            state.queued_actions.push(InternalAction::Work(WorkAction::CarryFilesForward));
+            actions.push(Action::Work(WorkAction::CarryFilesForward));
         }
         if Button::secondary("Use the starter code").show(ui).clicked() {
-            actions.push(Action::Open(None));
+            actions.push(Action::Close);
         }
     });
 }
@@ -243,7 +236,7 @@ impl SubmissionPage {
     pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         if let Some(open) = &state.assignment {
             if open.shows_outside_work() {
-                show_assignment_notice(ui, &state.saved, open, &state.queued_actions);
+                show_assignment_notice(ui, &state.saved, open, actions);
                 ui.label(theme::muted_text(ui, "You can submit only your own work."));
                 return show_marks(ui, state);
             }
@@ -274,9 +267,7 @@ impl SubmissionPage {
                 "Your name",
             );
             if state.assignment.as_ref().is_some_and(|open| open.submitter != self.student_name) {
-                state
-                    .queued_actions
-                    .push(InternalAction::Work(WorkAction::SetSubmitter(self.student_name.clone())));
+                actions.push(Action::Work(WorkAction::SetSubmitter(self.student_name.clone())));
             }
             ui.add_space(spacing::TIGHT_GAP);
             let named = !self.student_name.trim().is_empty();

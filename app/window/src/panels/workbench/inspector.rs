@@ -2,7 +2,7 @@
 
 use actions::command::MenuCommand;
 use actions::number_format::format_grouped_digits;
-use actions::{Action, DebugAction, DebugCommand, Selection, ValuesAction};
+use actions::{Action, Selection, ValuesAction};
 use drawing::canvas::nodes::role_with_article;
 use drawing::shortcuts::shortcut_label;
 use drawing::theme::{self, FontWeight, NodeRole, TextSize, spacing};
@@ -63,7 +63,7 @@ impl Inspector {
             Selection::Message(id) => {
                 show_message_details(ui, state, *id, actions);
                 if state.can_debug() {
-                    run::on_demand::call(|| self.message_fields.show(ui, state, *id));
+                    run::on_demand::call(|| self.message_fields.show(ui, state, *id, actions));
                 }
             }
             Selection::Event(event) => show_event_details(ui, state, *event),
@@ -337,7 +337,7 @@ fn show_actor_details(
         && !state.is_debugging()
         && widgets::text_link(ui, "Show its values in the debugger").clicked()
     {
-        state.queued_actions.push(DebugAction::Run(DebugCommand::Toggle));
+        actions.push(Action::Menu(MenuCommand::ToggleDebugger));
     }
     show_actor_fields(ui, state, actor, actions);
 }
@@ -367,8 +367,7 @@ fn show_node_knowledge_toggle(ui: &mut Ui, state: &State, actor: ActorId, action
 
 fn show_actor_fields(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mut Vec<Action>) {
     let playback = &state.playback;
-    let ask_history =
-        |root, path| state.queued_actions.push(ValuesAction::AskHistory(Location { root, path }));
+    let ask_history = |root, path| Action::from(ValuesAction::AskHistory(Location { root, path }));
     let fields = if has_values_in_debugger(state, actor.id) { &[][..] } else { &actor.fields };
     // The "leads" field is shown in the chain of causes instead.
     for field in fields.iter().filter(|field| field.id != "leads") {
@@ -378,7 +377,8 @@ fn show_actor_fields(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mu
         });
         if state.can_debug() {
             if row.on_hover_text("Click to list its changes").clicked() {
-                ask_history(Root::Inspector(actor.id), vec![debug::Key::Field(field.id.into())]);
+                actions
+                    .push(ask_history(Root::Inspector(actor.id), vec![debug::Key::Field(field.id.into())]));
             }
             continue;
         }
@@ -402,7 +402,7 @@ fn show_actor_fields(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mu
         let durable = actor.written.saturating_sub(u64::from(actor.unsynced));
         let row = widgets::key_value_row(ui, "disk writes", &format!("{} ({durable} synced)", actor.written));
         if row.clicked() && state.can_debug() {
-            ask_history(Root::Disk(actor.id), Vec::new());
+            actions.push(ask_history(Root::Disk(actor.id), Vec::new()));
         }
     }
     if let Some(told) = clock_error_text(actor) {

@@ -1,10 +1,10 @@
 //! What goes with the board of moves: the list of moves made, the column beside it and the bar below it.
 
+use actions::Action;
 use actions::command::MenuCommand;
 use actions::icon::Icon;
-use actions::orders::{self, OrderAction};
 use actions::text_format::format_count_with_noun;
-use actions::{Action, InternalAction};
+use actions::{OrderAction, orders};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Color32, CursorIcon, Layout, RichText, Role, ScrollArea, Sense, Ui, vec2};
@@ -95,7 +95,7 @@ pub(crate) fn show_column(ui: &mut Ui, state: &State, is_compact: bool, actions:
         if state.can_check_orders()
             && Button::secondary(orders::TITLE).tooltip(orders::TOOLTIP).show(ui).clicked()
         {
-            state.queued_actions.push(OrderAction::OpenPanel);
+            actions.push(OrderAction::OpenPanel.into());
         }
     } else if state.own_moves().is_empty() {
         let hint = if waiting_count(state) > 0 { TAP_HINT } else { IDLE_TAP_HINT };
@@ -130,7 +130,7 @@ pub(crate) fn show_bar(ui: &mut Ui, state: &State, contents: BarContents, action
                 .show(ui)
                 .clicked()
             {
-                state.queued_actions.push(InternalAction::OpenWorkbench);
+                actions.push(Action::OpenWorkbench);
             }
             mode_switch::show_button(ui, state, actions);
 
@@ -138,7 +138,7 @@ pub(crate) fn show_bar(ui: &mut Ui, state: &State, contents: BarContents, action
             let needs_button =
                 theme::is_touch_mode(ui) && state.is_on_free_board() && state.can_check_orders();
             if needs_button && widgets::icon_button(ui, Icon::Branch, orders::TITLE, "").clicked() {
-                state.queued_actions.push(OrderAction::OpenPanel);
+                actions.push(OrderAction::OpenPanel.into());
             }
 
             let action = state.undo_move_action();

@@ -1,8 +1,8 @@
 //! The slim bar of a scene, and the buttons that lead from the scene to the workbench and back.
 
+use actions::Action;
 use actions::command::MenuCommand;
 use actions::icon::Icon;
-use actions::{Action, InternalAction};
 use drawing::theme::{self, TextSize, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Layout, RichText, Ui};
@@ -48,7 +48,7 @@ pub(crate) fn show(ui: &mut Ui, state: &State, contents: BarContents, actions: &
             let button =
                 Button::secondary("Workbench").tooltip("Show the whole cluster, the timeline and every view");
             if button.show(ui).clicked() {
-                state.queued_actions.push(InternalAction::OpenWorkbench);
+                actions.push(Action::OpenWorkbench);
             }
             if contents != BarContents::Compact {
                 chips::show_undo_button(ui, &state.playback, actions);
@@ -89,14 +89,14 @@ fn return_label(state: &State) -> &'static str {
 }
 
 /// Like [`show_return_button`], as an entry in a menu.
-pub(crate) fn show_return_entry(ui: &mut Ui, state: &State) {
+pub(crate) fn show_return_entry(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     if state.is_scene_covered() && ui.button(return_label(state)).clicked() {
-        state.queued_actions.push(InternalAction::OpenScene);
+        actions.push(Action::OpenScene);
     }
 }
 
 /// Shows the button that returns to the scene, if the workbench or the debugger covers one.
-pub(crate) fn show_return_button(ui: &mut Ui, state: &State, has_label: bool) {
+pub(crate) fn show_return_button(ui: &mut Ui, state: &State, has_label: bool, actions: &mut Vec<Action>) {
     if !state.is_scene_covered() {
         return;
     }
@@ -106,6 +106,6 @@ pub(crate) fn show_return_button(ui: &mut Ui, state: &State, has_label: bool) {
         false => widgets::icon_button(ui, Icon::ArrowLeft, label, ""),
     };
     if button.clicked() {
-        state.queued_actions.push(InternalAction::OpenScene);
+        actions.push(Action::OpenScene);
     }
 }

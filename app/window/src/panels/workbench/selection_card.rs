@@ -27,9 +27,7 @@ pub(crate) fn show(ui: &mut Ui, state: &State, form: &mut ClientRequestForm, act
             }
             if widgets::text_link(ui, "Details").clicked() {
                 match actor.is_some_and(|it| inspector::has_values_in_debugger(state, it.id)) {
-                    true => {
-                        state.queued_actions.push(DebugAction::Show(Answer::Panel(SidePanelTab::Inspector)))
-                    }
+                    true => actions.push(DebugAction::Show(Answer::Panel(SidePanelTab::Inspector)).into()),
                     false => actions.push(Action::ShowTab(SidePanelTab::Inspector)),
                 }
             }

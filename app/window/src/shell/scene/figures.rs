@@ -478,7 +478,7 @@ impl App {
             FigureContent::Panel(spec) => {
                 actions.extend(views.panels[index].show(ui, body, playback, spec, &scene.marks, selection));
                 if let Some(drag) = views.panels[index].take_drag() {
-                    state.queued_actions.push(drag);
+                    actions.push(Action::Drag(drag));
                 }
             }
             FigureContent::Orders { is_editable } => {

@@ -1,5 +1,6 @@
 //! The states or disks of all nodes, or the states of all clients, side by side.
 
+use actions::Action;
 use actions::{ValuesAction, ValuesTab};
 use drawing::theme::{self, TextSize};
 use drawing::widgets::tree::{Column, Table, TableEvent};
@@ -11,7 +12,7 @@ use state::debugger::values::Snapshot;
 use state::debugger::values::history::Topic;
 use state::debugger::values::watches::Watch;
 
-pub(super) fn show(ui: &mut Ui, state: &State) {
+pub(super) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let values = &state.debugger.values;
     let Some(snapshot) = &values.snapshot else { return };
     let is_disk = values.tab == ValuesTab::Disk;
@@ -54,15 +55,15 @@ pub(super) fn show(ui: &mut Ui, state: &State) {
     let legend = Label::new(theme::secondary_text(ui, legend(state, snapshot, is_disk))).truncate();
     ui.new_child(UiBuilder::new().id_salt("legend").max_rect(below)).add(legend);
 
-    state.queued_actions.push(match event {
-        Some(TableEvent::Remove(Key::Entry(expression))) => ValuesAction::RemoveWatch(expression),
+    actions.push(match event {
+        Some(TableEvent::Remove(Key::Entry(expression))) => ValuesAction::RemoveWatch(expression).into(),
         Some(TableEvent::Ask(column, path)) => match path.first() {
             Some(key @ Key::Entry(expression)) if removable.contains(key) => {
-                ValuesAction::AskWatchHistory(expression.clone(), Some(actors[column].actor))
+                ValuesAction::AskWatchHistory(expression.clone(), Some(actors[column].actor)).into()
             }
             _ => {
                 let path = path.strip_prefix(wrapper.as_slice()).unwrap_or(&path).to_vec();
-                ValuesAction::AskHistory(Location { root: root_of(actors[column].actor), path })
+                ValuesAction::AskHistory(Location { root: root_of(actors[column].actor), path }).into()
             }
         },
         Some(TableEvent::Remove(_)) | None => return,

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use actions::Action;
 use actions::icon::Icon;
 use actions::text_format::format_count_with_noun;
 use actions::{CodeAction, DebugAction, ValuesAction};
@@ -30,9 +31,9 @@ pub(super) struct HistoryList {
 }
 
 impl HistoryList {
-    pub fn show(&mut self, ui: &mut Ui, state: &State, history: &ValueHistory) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, history: &ValueHistory, actions: &mut Vec<Action>) {
         ui.spacing_mut().item_spacing.y = spacing::TIGHT_GAP;
-        show_header(ui, state, &history.topic);
+        show_header(ui, state, &history.topic, actions);
         if let Some(share) = history.progress {
             ui.add(ProgressBar::new(share).desired_height(spacing::TIGHT_GAP));
         }
@@ -43,7 +44,7 @@ impl HistoryList {
                     let omitted = format_count_with_noun(found.omitted, "later change");
                     super::show_notice(ui, &format!("To save memory, the list leaves out {omitted}."));
                 }
-                self.show_changes(ui, state, history, found);
+                self.show_changes(ui, state, history, found, actions);
             }
             _ if history.progress.is_some() => {
                 super::show_notice(ui, "Replaying the run to find the changes…")
@@ -52,7 +53,14 @@ impl HistoryList {
         }
     }
 
-    fn show_changes(&mut self, ui: &mut Ui, state: &State, history: &ValueHistory, found: &History) {
+    fn show_changes(
+        &mut self,
+        ui: &mut Ui,
+        state: &State,
+        history: &ValueHistory,
+        found: &History,
+        actions: &mut Vec<Action>,
+    ) {
         let (topic, events) = (&history.topic, state.playback.shown_event_count());
         let past = found.changes.partition_point(|change| change.position.event < events);
         // Later changes could give away the answer to an open prediction.
@@ -90,19 +98,19 @@ impl HistoryList {
             }
             for (index, change) in changes.iter().enumerate().take(end).skip(first) {
                 if lay_out(ui, index).show(ui, rect_of(index), index, index >= past) {
-                    state.queued_actions.push(DebugAction::GoTo(change.position));
+                    actions.push(DebugAction::GoTo(change.position).into());
                 }
             }
         });
     }
 }
 
-fn show_header(ui: &mut Ui, state: &State, topic: &Topic) {
+fn show_header(ui: &mut Ui, state: &State, topic: &Topic, actions: &mut Vec<Action>) {
     let (owner, name) = describe(state, topic);
     ui.horizontal(|ui| {
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             if widgets::icon_button(ui, Icon::Copy, "Copy the value", "").clicked() {
-                state.queued_actions.push(ValuesAction::CopyValue);
+                actions.push(ValuesAction::CopyValue.into());
             }
             ui.with_layout(Layout::left_to_right(Align::Center), |ui| {
                 ui.add(Label::new(theme::heading_text(format!("{name} {owner}"))).wrap());
@@ -114,13 +122,13 @@ fn show_header(ui: &mut Ui, state: &State, topic: &Topic) {
             let button = Button::secondary("Where did this come from?").show(ui);
             if button.clicked() {
                 let subject = Subject::at(location.clone(), state.playback.shown_event_count());
-                state.queued_actions.push(CodeAction::AskOrigin { name, subject });
+                actions.push(CodeAction::AskOrigin { name, subject }.into());
             }
         }
         Topic::Watch { expression, node: Some(_) } => {
             let link = widgets::text_link(ui, "Show the changes on all nodes");
             if link.clicked() {
-                state.queued_actions.push(ValuesAction::AskWatchHistory(expression.clone(), None));
+                actions.push(ValuesAction::AskWatchHistory(expression.clone(), None).into());
             }
         }
         _ => {}

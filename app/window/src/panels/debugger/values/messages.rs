@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use actions::Action;
 use actions::ValuesAction;
 use drawing::theme::{self, spacing};
 use drawing::widgets::tree;
@@ -12,13 +13,19 @@ use state::State;
 use state::debugger::values::history::Topic;
 
 /// Shows the selected message, and those that the current event received and sent.
-pub(super) fn show(ui: &mut Ui, state: &State) {
+pub(super) fn show(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let Some(messages) = &state.debugger.values.messages else { return };
     theme::keep_scroll_bars_visible(ui);
     ScrollArea::vertical().auto_shrink(false).animated(false).min_scrolled_height(0.0).show(ui, |ui| {
         if let Some(message) = &messages.selected {
             ui.label(theme::heading_text("Selected message"));
-            show_list(ui, state, "selected", &[(format!("{} to {}", message.from, message.to), message)]);
+            show_list(
+                ui,
+                state,
+                "selected",
+                &[(format!("{} to {}", message.from, message.to), message)],
+                actions,
+            );
             ui.add_space(spacing::STANDARD_GAP);
         }
         if let Some(event) = messages.event.map(|event| debug::describe_event(&state.playback, event)) {
@@ -34,14 +41,20 @@ pub(super) fn show(ui: &mut Ui, state: &State) {
         if list.is_empty() {
             return super::show_notice(ui, "This event neither receives nor sends a message.");
         }
-        show_list(ui, state, "event", &list);
+        show_list(ui, state, "event", &list, actions);
         if state.can_trace_lines() {
             super::show_notice(ui, "To trace a field to its line, click it and ask where it came from.");
         }
     });
 }
 
-fn show_list(ui: &mut Ui, state: &State, id_salt: &str, list: &[(String, &MessageValue)]) {
+fn show_list(
+    ui: &mut Ui,
+    state: &State,
+    id_salt: &str,
+    list: &[(String, &MessageValue)],
+    actions: &mut Vec<Action>,
+) {
     let roots: Vec<_> =
         list.iter().map(|(name, message)| (name.as_str().into(), message.body.clone())).collect();
     let selected = state.debugger.values.history.as_ref().and_then(|history| {
@@ -50,7 +63,7 @@ fn show_list(ui: &mut Ui, state: &State, id_salt: &str, list: &[(String, &Messag
     });
     if let Some((index, path)) = tree::named_values(ui, id_salt, &roots, 1, selected) {
         let root = Root::Message(list[index].1.id);
-        state.queued_actions.push(ValuesAction::AskHistory(Location { root, path }));
+        actions.push(ValuesAction::AskHistory(Location { root, path }).into());
     }
 }
 
@@ -63,7 +76,7 @@ pub(crate) struct MessageFields {
 }
 
 impl MessageFields {
-    pub fn show(&mut self, ui: &mut Ui, state: &State, id: MessageId) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, id: MessageId, actions: &mut Vec<Action>) {
         let source = (state.playback.trace_version(), id);
         if self.source.replace(source) != Some(source) {
             self.body = debug::message(&state.playback, id).map(|message| message.body);
@@ -72,7 +85,7 @@ impl MessageFields {
         ui.add_space(spacing::STANDARD_GAP);
         let roots = [(Arc::from("fields"), body.clone())];
         if let Some((_, path)) = tree::named_values(ui, "message", &roots, 1, None) {
-            state.queued_actions.push(ValuesAction::AskHistory(Location { root: Root::Message(id), path }));
+            actions.push(ValuesAction::AskHistory(Location { root: Root::Message(id), path }).into());
         }
     }
 }

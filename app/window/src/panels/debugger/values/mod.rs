@@ -37,26 +37,26 @@ pub(crate) struct ValuesPane {
 }
 
 impl ValuesPane {
-    pub fn show(&mut self, ui: &mut Ui, state: &State, _actions: &mut Vec<Action>) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let tab = state.debugger.values.tab;
         let is_wide = ui.available_width() >= MIN_WIDTH_FOR_ONE_ROW;
         ui.spacing_mut().item_spacing.y = spacing::TIGHT_GAP;
         ui.horizontal(|ui| {
             if is_wide {
-                show_tabs(ui, state);
+                show_tabs(ui, state, actions);
                 ui.add_space(spacing::WIDE_GAP.max(ui.available_width() - MAX_WATCH_FIELD_WIDTH));
-                return self.show_watch_field(ui, state);
+                return self.show_watch_field(ui, state, actions);
             }
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 if widgets::icon_button(ui, Icon::Plus, "Add a watch", "").clicked() {
-                    state.queued_actions.push(ValuesAction::NewWatch);
+                    actions.push(ValuesAction::NewWatch.into());
                 }
-                ui.with_layout(Layout::left_to_right(Align::Center), |ui| show_tabs(ui, state));
+                ui.with_layout(Layout::left_to_right(Align::Center), |ui| show_tabs(ui, state, actions));
             });
         });
         if tab == ValuesTab::State {
             if !is_wide && (self.is_typing || state.debugger.values.is_watch_field_wanted.get()) {
-                self.show_watch_field(ui, state);
+                self.show_watch_field(ui, state, actions);
             }
             if state.debugger.values.watches.iter().any(|watch| watch.now.is_err()) {
                 let height = MAX_WATCH_ERROR_SHARE * ui.available_height();
@@ -64,35 +64,35 @@ impl ValuesPane {
                     .id_salt("watch errors")
                     .max_height(height)
                     .min_scrolled_height(0.0);
-                widgets::scroll_with_bar_in_margin(ui, area, |ui| self.show_watch_errors(ui, state));
+                widgets::scroll_with_bar_in_margin(ui, area, |ui| self.show_watch_errors(ui, state, actions));
             }
         }
         ui.push_id(tab as u8, |ui| match tab {
-            ValuesTab::State | ValuesTab::Disk | ValuesTab::Clients => actors::show(ui, state),
-            ValuesTab::Messages => messages::show(ui, state),
-            ValuesTab::Output => self.output.show(ui, state),
+            ValuesTab::State | ValuesTab::Disk | ValuesTab::Clients => actors::show(ui, state, actions),
+            ValuesTab::Messages => messages::show(ui, state, actions),
+            ValuesTab::Output => self.output.show(ui, state, actions),
         });
     }
 
-    pub fn show_history(&mut self, ui: &mut Ui, state: &State, _actions: &mut Vec<Action>) {
+    pub fn show_history(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         match &state.debugger.values.history {
-            Some(history) => self.history.show(ui, state, history),
+            Some(history) => self.history.show(ui, state, history, actions),
             None => show_notice(ui, "Click a value to list its changes."),
         }
     }
 
-    fn show_watch_field(&mut self, ui: &mut Ui, state: &State) {
+    fn show_watch_field(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let field =
             widgets::text_field(ui, &mut self.watch_draft, "Watch an expression", "Watch an expression");
         if field.lost_focus() && ui.input(|input| input.key_pressed(Key::Enter)) {
-            state.queued_actions.push(ValuesAction::AddWatch(std::mem::take(&mut self.watch_draft)));
+            actions.push(ValuesAction::AddWatch(std::mem::take(&mut self.watch_draft)).into());
         } else if state.debugger.values.is_watch_field_wanted.take() {
             field.request_focus();
         }
         self.is_typing = field.has_focus() || !self.watch_draft.is_empty();
     }
 
-    fn show_watch_errors(&mut self, ui: &mut Ui, state: &State) {
+    fn show_watch_errors(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         // The newest comes first, so that the error of what was just typed is in view.
         for watch in state.debugger.values.watches.iter().rev() {
             let Err(error) = &watch.now else { continue };
@@ -103,10 +103,10 @@ impl ValuesPane {
                     let is_edited = widgets::text_link(ui, "Edit").clicked();
                     if is_edited {
                         self.watch_draft = watch.expression.to_string();
-                        state.queued_actions.push(ValuesAction::NewWatch);
+                        actions.push(ValuesAction::NewWatch.into());
                     }
                     if is_removed || is_edited {
-                        state.queued_actions.push(ValuesAction::RemoveWatch(watch.expression.clone()));
+                        actions.push(ValuesAction::RemoveWatch(watch.expression.clone()).into());
                     }
                     ui.with_layout(Layout::top_down(Align::Min), |ui| {
                         ui.spacing_mut().item_spacing.y = 0.0;
@@ -114,7 +114,7 @@ impl ValuesPane {
                         if let WatchError::AlwaysFails(exception) = error {
                             if widgets::text_link(ui, &watch.expression).clicked() {
                                 let action = ValuesAction::AskWatchHistory(watch.expression.clone(), None);
-                                state.queued_actions.push(action);
+                                actions.push(action.into());
                             }
                             show_notice(ui, exception);
                         } else {
@@ -128,7 +128,7 @@ impl ValuesPane {
     }
 }
 
-fn show_tabs(ui: &mut Ui, state: &State) {
+fn show_tabs(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     let has_clients = state.playback.view().actors.iter().any(|actor| actor.id.is_client());
     let has_program = state.program_text().is_some() || state.playback.run().has_external_program();
     let is_offered = |(tab, _): &(ValuesTab, &str)| match tab {
@@ -139,7 +139,7 @@ fn show_tabs(ui: &mut Ui, state: &State) {
     let (tabs, labels): (Vec<_>, Vec<_>) = TABS.into_iter().filter(is_offered).unzip();
     let active = tabs.iter().position(|tab| *tab == state.debugger.values.tab).unwrap_or(0);
     if let Some(index) = widgets::tab_bar(ui, &labels, active) {
-        state.queued_actions.push(ValuesAction::Show(tabs[index]));
+        actions.push(ValuesAction::Show(tabs[index]).into());
     }
 }
 

@@ -3,6 +3,7 @@
 //! The pane indexes each fact of the trace once and lays out only the visible rows, so a frame costs the same in a long run as
 //! in a short one.
 
+use actions::Action;
 use actions::DebugAction;
 use actions::icon::Icon;
 use actions::within::Within;
@@ -145,7 +146,7 @@ impl OutputList {
 
     /// Shows the program's log, scrolled to the playback position, with later entries dimmed. Below it is all that the
     /// latest entry's event printed, if the list cuts that short.
-    pub fn show(&mut self, ui: &mut Ui, state: &State) {
+    pub fn show(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let playback = &state.playback;
         if !self.index_next_batch(playback) {
             ui.ctx().request_repaint();
@@ -211,7 +212,7 @@ impl OutputList {
         });
         if let Some(entry) = clicked {
             self.is_autoscroll_suspended_by_click = true;
-            state.queued_actions.push(DebugAction::GoTo(Position { event: entry.event, step: None }));
+            actions.push(DebugAction::GoTo(Position { event: entry.event, step: None }).into());
         }
     }
 }

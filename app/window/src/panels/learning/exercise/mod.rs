@@ -8,8 +8,9 @@ mod reasons;
 
 use std::ops::RangeInclusive;
 
+use actions::Action;
+use actions::StudyAction;
 use actions::verdict::Verdict;
-use actions::{ActionQueue, InternalAction, StudyAction};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::accesskit::Live;
@@ -48,7 +49,7 @@ pub(super) fn show_task(ui: &mut Ui, task: &str) -> Response {
 }
 
 /// Shows a lesson's exercise with its buttons and its feedback.
-pub(crate) fn show(ui: &mut Ui, exercise: ShownExercise<'_>, actions: &ActionQueue) {
+pub(crate) fn show(ui: &mut Ui, exercise: ShownExercise<'_>, actions: &mut Vec<Action>) {
     match exercise {
         ShownExercise::Form(attempt) => show_attempt(ui, attempt, true, actions),
         ShownExercise::Node(attempt) => {
@@ -58,20 +59,20 @@ pub(crate) fn show(ui: &mut Ui, exercise: ShownExercise<'_>, actions: &ActionQue
 }
 
 /// Like [`show`], but without “Check”, which the phone's sheet keeps in view below it.
-pub(super) fn show_in_sheet(ui: &mut Ui, exercise: ShownExercise<'_>, actions: &ActionQueue) {
+pub(super) fn show_in_sheet(ui: &mut Ui, exercise: ShownExercise<'_>, actions: &mut Vec<Action>) {
     match exercise {
         ShownExercise::Form(attempt) => show_attempt(ui, attempt, false, actions),
         ShownExercise::Node(_) => show(ui, exercise, actions),
     }
 }
 
-pub(super) fn show_check_button(ui: &mut Ui, actions: &ActionQueue) {
+pub(super) fn show_check_button(ui: &mut Ui, actions: &mut Vec<Action>) {
     if Button::primary("Check").show(ui).clicked() {
-        actions.push(InternalAction::Study(StudyAction::CheckAnswer));
+        actions.push(Action::Study(StudyAction::CheckAnswer));
     }
 }
 
-fn show_attempt(ui: &mut Ui, attempt: &Attempt, has_check_button: bool, actions: &ActionQueue) {
+fn show_attempt(ui: &mut Ui, attempt: &Attempt, has_check_button: bool, actions: &mut Vec<Action>) {
     let mut text = attempt.answer.clone();
     let mistake = if let Status::Wrong(mistake) = &attempt.status { Some(mistake) } else { None };
     let mut is_entered = false;
@@ -85,10 +86,10 @@ fn show_attempt(ui: &mut Ui, attempt: &Attempt, has_check_button: bool, actions:
         }
     }
     if text != attempt.answer {
-        actions.push(InternalAction::Study(StudyAction::EditAnswer(text)));
+        actions.push(Action::Study(StudyAction::EditAnswer(text)));
     }
     if is_entered {
-        actions.push(InternalAction::Study(StudyAction::CheckAnswer));
+        actions.push(Action::Study(StudyAction::CheckAnswer));
     }
 
     // While the learner is still trying, the feedback goes below the buttons, so that they stay in place.
@@ -102,10 +103,10 @@ fn show_attempt(ui: &mut Ui, attempt: &Attempt, has_check_button: bool, actions:
             show_check_button(ui, actions);
         }
         if Button::secondary("Another one").show(ui).clicked() {
-            actions.push(InternalAction::Study(StudyAction::AnotherExercise));
+            actions.push(Action::Study(StudyAction::AnotherExercise));
         }
         if !attempt.is_solved() && Button::secondary("Solution").show(ui).clicked() {
-            actions.push(InternalAction::Study(StudyAction::ShowSolution));
+            actions.push(Action::Study(StudyAction::ShowSolution));
         }
     });
     if !attempt.is_solved() {

@@ -1,7 +1,9 @@
 //! The home page itself: the search, where the learner left off, the course by week, and a few other ways in.
 
+use actions::Page;
 use actions::command::MenuCommand;
 use actions::icon::Icon;
+use actions::page::LessonSection;
 use actions::{Action, LessonAction};
 use drawing::icons;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
@@ -9,7 +11,6 @@ use drawing::widgets::{self, Button, layout_limited_lines, paint_focus_ring};
 use eframe::egui::{CornerRadius, CursorIcon, Id, Role, Sense, Ui, pos2, vec2};
 use state::State;
 use state::history_editor::address as editor_address;
-use state::pages::address::{LessonSection, Page};
 use state::storage::saved_state::SavedState;
 
 use super::resume_card::ResumeCard;
@@ -192,7 +193,7 @@ fn show_ways_in(ui: &mut Ui, actions: &mut Vec<Action>) {
     for (rect, (icon, title, description, page)) in cards.into_iter().zip(WAYS_IN) {
         let response = tile::show_card(ui, rect, Id::unique(("way in", title)), title, description);
         if response.clicked() {
-            actions.push(page.open_action());
+            actions.push(Action::Navigate(page));
         }
 
         let centre = rect.left_center() + vec2(34.0, 0.0);
@@ -220,7 +221,7 @@ fn show_footer(ui: &mut Ui, saved: &SavedState, actions: &mut Vec<Action>) {
         ui.spacing_mut().item_spacing = vec2(spacing::SECTION_GAP, 0.0);
         if widgets::text_link(ui, editor_address::TITLE).on_hover_text(editor_address::DESCRIPTION).clicked()
         {
-            actions.push(editor_address::open_action());
+            actions.push(Action::OpenHistoryEditor);
         }
         for key in [
             MenuCommand::ShowCausedFailures,

@@ -1,12 +1,12 @@
 //! The header of the home page and the pages beside it: the logo, the navigation, and buttons for search and preferences.
 
+use actions::Page;
 use actions::command::MenuCommand;
 use actions::{Action, SidePanelTab};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets;
 use eframe::egui::{Align, CursorIcon, Frame, Layout, Panel, Role, Sense, Stroke, Ui, vec2};
 use state::State;
-use state::pages::address::Page;
 
 use crate::panels::top_bar;
 
@@ -74,7 +74,7 @@ fn show_navigation(ui: &mut Ui, current: Page, padding: f32, actions: &mut Vec<A
         }
 
         if response.on_hover_cursor(CursorIcon::PointingHand).clicked() {
-            actions.push(page.open_action());
+            actions.push(Action::Navigate(page));
         }
     }
 }
@@ -102,7 +102,7 @@ fn show_tools(ui: &mut Ui, state: &State, page: Page, actions: &mut Vec<Action>)
     if widgets::text_link(ui, WRITE_YOUR_OWN_LABEL).clicked() {
         // Reopening the lab would discard a run that is in progress there.
         let is_open = state.lab().about().id == USER_PROGRAM_LAB_ID && state.lesson.is_none();
-        actions.push(if is_open { Action::Open(None) } else { Action::OpenLab(USER_PROGRAM_LAB_ID) });
+        actions.push(if is_open { Action::Close } else { Action::OpenLab(USER_PROGRAM_LAB_ID) });
         actions.push(Action::ShowTab(SidePanelTab::CodeEditor));
         actions.push(Action::Menu(MenuCommand::EditProgram));
     }

@@ -1,8 +1,8 @@
 //! The Labs page, which groups the labs by the problem that they demonstrate.
 
 use actions::Action;
+use actions::Page;
 use eframe::egui::{Id, Ui};
-use state::pages::address::Page;
 use state::pages::home;
 
 use super::thumbnail::{ThumbnailCache, ThumbnailSubject};

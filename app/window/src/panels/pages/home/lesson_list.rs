@@ -1,10 +1,11 @@
 //! The Lessons page: the core course by week, the electives by learning path, and the short routes.
 
 use actions::Action;
+use actions::Page;
+use actions::page::LessonSection;
 use drawing::theme::spacing;
 use eframe::egui::{Align, Rect, Ui, style::ScrollAnimation, vec2};
 use state::State;
-use state::pages::address::{LessonSection, Page};
 use state::pages::routes::{Route, short_routes};
 use state::pages::{core_course, home};
 
@@ -46,7 +47,7 @@ pub(super) fn show(
     // The focus would scroll the page away from a week.
     let is_at_top = is_arriving && week.is_none();
     let clicked = show_section_buttons(ui, &SECTIONS, Some(Page::Lessons(section)), &done, is_at_top);
-    actions.extend(clicked.map(Page::open_action));
+    actions.extend(clicked.map(Action::Navigate));
 
     if section == LessonSection::Core {
         front::show_imported_lessons(ui, &state.saved, actions);

@@ -19,13 +19,13 @@ mod thumbnail;
 mod tile;
 mod weeks;
 
+use actions::Action;
+use actions::Page;
 use actions::within::Within;
-use actions::{Action, AppPage};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{CentralPanel, Event, Key, Label, Rect, ScrollArea, Ui, UiBuilder, pos2, vec2};
 use state::State;
-use state::pages::address::Page;
 
 use self::thumbnail::ThumbnailCache;
 use crate::panels::command_palette::CommandSearch;
@@ -70,12 +70,11 @@ impl HomePage {
         &mut self,
         ui: &mut Ui,
         state: &State,
-        section: AppPage,
+        page: Page,
         is_phone: bool,
         actions: &mut Vec<Action>,
     ) {
         self.thumbnails.begin_frame();
-        let page = state.page_for(section);
         let is_new = self.last_page.replace(page) != Some(page);
         if is_new {
             self.is_arriving = true;
@@ -121,7 +120,7 @@ impl HomePage {
         let escaped = ui.input(|input| input.key_pressed(Key::Escape));
         if escaped && state.overlay.is_none() {
             match self.search_field.is_query_blank() {
-                true => actions.push(Action::Open(None)),
+                true => actions.push(Action::Close),
                 false => self.search_field.clear(),
             }
         }

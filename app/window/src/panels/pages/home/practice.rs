@@ -1,15 +1,17 @@
 //! The Practice page: the problems by kind, topic and difficulty, with the learner's best scores.
 
 use actions::Action;
+use actions::Page;
+use actions::ProblemKind;
+use actions::page::PracticeSection;
 use drawing::theme::{self, spacing};
 use drawing::widgets;
 use eframe::egui::Ui;
 use lessons::LessonStep;
 use state::State;
-use state::pages::address::{Page, PracticeSection};
 use state::pages::home::learning_paths;
 use state::pages::routes::{Route, Stop};
-use state::problems::practice::{Problem, ProblemKind, problems};
+use state::problems::practice::{Problem, problems};
 
 use super::thumbnail::ThumbnailCache;
 use super::{routes, show_introduction, show_section_buttons};
@@ -45,7 +47,7 @@ pub(super) fn show_sections(
     let open = filter.trim().is_empty().then_some(Page::Practice(open));
     if let Some(section) = show_section_buttons(ui, &sections, open, &note, is_arriving) {
         filter.clear();
-        actions.push(section.open_action());
+        actions.push(Action::Navigate(section));
     }
     ui.add_space(spacing::STANDARD_GAP);
 }

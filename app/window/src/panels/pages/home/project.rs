@@ -8,7 +8,7 @@ use drawing::widgets::{self, layout_limited_lines};
 use eframe::egui::{Id, Rect, Stroke, StrokeKind, Ui, pos2, vec2};
 use lessons::library::project::{STAGES, Stage};
 use state::State;
-use state::problems::project::{PROJECT_SUMMARY, StageProgress, open_stage_action};
+use state::problems::project::{PROJECT_SUMMARY, StageProgress};
 use state::storage::saved_state::SavedState;
 
 use super::thumbnail::{ThumbnailCache, ThumbnailSubject};
@@ -64,7 +64,7 @@ fn show_card(ui: &Ui, rect: Rect, saved: &SavedState, stage: &Stage, actions: &m
 
     let description = format!("{note}. {}", stage.summary);
     if tile::show_card(ui, rect, Id::unique(("stage", stage.id)), stage.title, &description).clicked() {
-        actions.push(open_stage_action(stage));
+        actions.push(Action::OpenStage(stage.id));
     }
     if is_next {
         let line = Stroke::new(spacing::LINE_WIDTH, palette.accent);

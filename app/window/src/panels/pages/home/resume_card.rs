@@ -1,10 +1,10 @@
 //! Chooses where the home page's main button leads.
 
 use super::thumbnail::ThumbnailSubject;
+use actions::Page;
 use actions::{Action, LessonAction};
 use state::State;
 use state::learning::lesson::ActiveLesson;
-use state::pages::address::Page;
 
 pub(super) struct ResumeCard<'a> {
     pub thumbnail: ThumbnailSubject<'a>,
@@ -31,7 +31,7 @@ impl<'a> ResumeCard<'a> {
             title,
             detail,
             button: "Continue",
-            action: Action::Open(None),
+            action: Action::Close,
             link: next.map(|next| (format!("Next lesson: {}", next.title), open_lesson(&next.id))),
         };
 
@@ -56,7 +56,7 @@ impl<'a> ResumeCard<'a> {
 
     /// Leads to the lesson that follows the `finished` one or, if none is left, to the practice problems.
     fn after_lesson(self, state: &'a State, finished: &ActiveLesson) -> Self {
-        let link = Some((format!("Back to “{}”", self.title), Action::Open(None)));
+        let link = Some((format!("Back to “{}”", self.title), Action::Close));
         let card = Self { heading: "Up next", button: "Start", link, ..self };
 
         let next_file =
@@ -71,7 +71,7 @@ impl<'a> ResumeCard<'a> {
                 title: "Practice".to_owned(),
                 detail: "Problems to solve on your own".to_owned(),
                 button: "Open",
-                action: Page::PRACTICE.open_action(),
+                action: Action::Navigate(Page::PRACTICE),
                 ..card
             };
         };

@@ -1,12 +1,13 @@
 //! Shows lessons and problems as tiles, marked with the learner's progress.
 
 use actions::Action;
+use actions::ProblemKind;
 use eframe::egui::{Id, Ui};
 use lessons::Lesson;
 use state::State;
 use state::pages::home::LessonCompletion;
 use state::pages::routes::{Route, Stop};
-use state::problems::practice::{Problem, ProblemKind};
+use state::problems::practice::Problem;
 use state::storage::saved_state::SavedState;
 
 use super::thumbnail::{ThumbnailCache, ThumbnailSubject};

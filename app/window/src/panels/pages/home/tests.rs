@@ -1,6 +1,7 @@
 //! Tests the home page while the web app's download arrives.
 
-use actions::{Action, AppPage};
+use actions::Action;
+use actions::Page;
 use eframe::egui::{Role, vec2};
 use egui_kittest::Harness;
 use egui_kittest::kittest::Queryable;
@@ -18,7 +19,7 @@ fn card_top(window: &Harness<'_, App>) -> f32 {
 fn the_cards_below_the_course_stay_in_place_when_the_lessons_arrive() {
     downloads::mock_pending_download();
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.apply_action(Action::Open(Some(AppPage::Home)));
+    state.apply_action(Action::Navigate(Page::Home));
     let mut window = Harness::builder().with_size(vec2(1280.0, 800.0)).build_eframe(move |context| {
         drawing::theme::install_theme(&context.egui_ctx);
         App::from_state(state)

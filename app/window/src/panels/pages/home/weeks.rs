@@ -1,7 +1,10 @@
 //! The core course on the home page: a card for each week. Where there is room, the card lists the week's lessons.
 
 use actions::Action;
+use actions::Page;
 use actions::icon::Icon;
+use actions::page::LessonSection;
+use actions::page::WEEK_COUNT;
 use drawing::icons;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::{self, layout_limited_lines};
@@ -10,8 +13,7 @@ use eframe::egui::{
 };
 use state::State;
 use state::downloads;
-use state::pages::address::{LessonSection, Page};
-use state::pages::core_course::{WEEK_COUNT, Week};
+use state::pages::core_course::Week;
 use state::pages::routes::Stop;
 
 use super::routes::{self, Progress};
@@ -68,7 +70,7 @@ pub(super) fn show(ui: &mut Ui, state: &State, thumbnails: &mut ThumbnailCache, 
 fn open_week_on_click(ui: &Ui, rect: Rect, week: &Week, progress: &Progress<'_>, actions: &mut Vec<Action>) {
     let done = routes::describe_done(progress.state, &week.stops);
     if tile::show_card(ui, rect, Id::unique(("week", week.number)), &week.name(), &done).clicked() {
-        actions.push(Page::Lessons(LessonSection::Week(week.number)).open_action());
+        actions.push(Action::Navigate(Page::Lessons(LessonSection::Week(week.number))));
     }
 
     if week.stops.iter().any(|stop| progress.mark(*stop) == LessonProgressMark::Recommended) {

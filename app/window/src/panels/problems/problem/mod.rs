@@ -9,7 +9,7 @@ mod results;
 use actions::icon::Icon;
 use actions::text_format::bind_units;
 use actions::verdict::Verdict;
-use actions::{Action, ActionQueue, AppPage, ProblemAction, ProblemView};
+use actions::{Action, Overlay, ProblemAction, ProblemView};
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, CentralPanel, Frame, Layout, Margin, Panel, ScrollArea, Ui, accesskit};
@@ -44,7 +44,6 @@ pub(crate) struct ProblemInputs<'a> {
     pub open: &'a ActiveAssignment,
     pub attempt: &'a Attempt,
     pub saved: &'a SavedState,
-    pub queue: &'a ActionQueue,
     /// The run from which the task's text takes any values that it quotes.
     pub quoted_run: &'a Playback,
 }
@@ -91,12 +90,7 @@ pub(crate) struct ProblemPage {
 }
 
 impl ProblemPage {
-    pub fn show(
-        &mut self,
-        ui: &mut Ui,
-        inputs: ProblemInputs<'_>,
-        actions: &mut Vec<Action>,
-    ) -> Vec<ProblemAction> {
+    pub fn show(&mut self, ui: &mut Ui, inputs: ProblemInputs<'_>, actions: &mut Vec<Action>) {
         let mut requests = Requests { window: actions, problem: Vec::new() };
         show_header(ui, inputs, requests.window);
         let margin = Margin { left: 16, right: 8, top: 8, bottom: 0 };
@@ -145,7 +139,7 @@ impl ProblemPage {
         }
         // The click on the button also commits the value that was being typed, in a field that is drawn later.
         requests.problem.order_by(|action| matches!(action, ProblemAction::Test));
-        requests.problem
+        requests.window.extend(requests.problem.into_iter().map(Action::Problem));
     }
 
     fn show_tab(&mut self, ui: &mut Ui, tab: Tab, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>) {
@@ -175,7 +169,7 @@ impl ProblemPage {
                 (Tab::Task, _) => {
                     self.show_task(ui, inputs, requests);
                     if inputs.open.winning_score().is_none() && inputs.open.can_restart() {
-                        practice::show_restart_link(ui, inputs.queue);
+                        practice::show_restart_link(ui, requests.window);
                     }
                 }
                 (Tab::Design, _) => self.show_design_form(ui, inputs, &mut requests.problem),
@@ -191,8 +185,8 @@ impl ProblemPage {
     fn show_task(&mut self, ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>) {
         let ProblemInputs { open, attempt, .. } = inputs;
         ui.add_space(spacing::STANDARD_GAP);
-        linked_work::show_assignment_notice(ui, inputs.saved, open, inputs.queue);
-        practice::show_other_copies(ui, inputs.saved, open, inputs.queue);
+        linked_work::show_assignment_notice(ui, inputs.saved, open, requests.window);
+        practice::show_other_copies(ui, inputs.saved, open, requests.window);
         if open.is_passed() {
             return show_win(ui, inputs, requests);
         }
@@ -203,7 +197,7 @@ impl ProblemPage {
             Some(Ok(investigation)) if !investigation.is_diagnosed() => {
                 submission::show_task_text(ui, open, inputs.quoted_run);
                 diagnosis::show_form(ui, &open.scheme.incident, investigation, &mut requests.problem);
-                return practice::show_clues(ui, inputs.saved, open, inputs.queue);
+                return practice::show_clues(ui, inputs.saved, open, requests.window);
             }
             Some(Ok(investigation)) => {
                 diagnosis::show_remedies(ui, &open.scheme.incident, investigation, &mut requests.problem);
@@ -222,7 +216,7 @@ impl ProblemPage {
             }
         }
         if attempt.investigation.is_none() {
-            practice::show_clues(ui, inputs.saved, open, inputs.queue);
+            practice::show_clues(ui, inputs.saved, open, requests.window);
         }
     }
 
@@ -360,11 +354,11 @@ fn show_header(ui: &mut Ui, ProblemInputs { open, saved, .. }: ProblemInputs<'_>
 fn show_win(ui: &mut Ui, inputs: ProblemInputs<'_>, requests: &mut Requests<'_>) {
     let ProblemInputs { open, attempt, saved, .. } = inputs;
     match open.winning_score() {
-        Some(score) => practice::show_debrief(ui, saved, open, (score, None), inputs.queue, requests.window),
+        Some(score) => practice::show_debrief(ui, saved, open, (score, None), requests.window),
         None => {
             announce(ui, Verdict::Holds, "Every requirement is met", "Submit your work when you are ready.");
             if Button::primary("Submit").show(ui).clicked() {
-                requests.window.push(Action::Open(Some(AppPage::SubmitAssignment)));
+                requests.window.push(Action::Open(Overlay::SubmitAssignment));
             }
         }
     }

@@ -6,9 +6,10 @@ mod outcomes;
 mod scope;
 
 use actions::Action;
+use actions::OrderAction;
 use actions::icon::Icon;
 use actions::number_format::format_grouped_digits;
-use actions::orders::{OrderAction, TITLE};
+use actions::orders::TITLE;
 use actions::text_format::{capitalize_first, format_count_with_noun};
 use actions::verdict::Verdict;
 use drawing::theme::{self, spacing};
@@ -40,14 +41,14 @@ impl OrderPanel {
         let frame = Frame::popup(ui.style()).inner_margin(spacing::PANEL_MARGIN);
         let modal = Modal::new(Id::unique("every order")).frame(frame).show(ui.ctx(), |ui| {
             ui.set_width(MAX_DIALOG_WIDTH.min(screen.width() - 2.0 * spacing::SECTION_GAP));
-            show_title(ui, state);
+            show_title(ui, actions);
 
             let height = screen.height() - 6.0 * spacing::SECTION_GAP;
             let body = ScrollArea::vertical().max_height(height).min_scrolled_height(height);
             body.auto_shrink([false, true]).show(ui, |ui| self.show(ui, state, true, actions));
         });
         if modal.should_close() {
-            state.queued_actions.push(OrderAction::ClosePanel);
+            actions.push(OrderAction::ClosePanel.into());
         }
     }
 
@@ -56,7 +57,7 @@ impl OrderPanel {
         ScrollArea::vertical().id_salt("every order").auto_shrink(false).min_scrolled_height(0.0).show(
             ui,
             |ui| {
-                show_title(ui, state);
+                show_title(ui, actions);
                 self.show(ui, state, true, actions);
                 super::moves::show_played_moves(ui, state, actions);
             },
@@ -89,15 +90,15 @@ impl OrderPanel {
         announce(ui, state);
 
         match check {
-            _ if is_editable && (check.is_none() || self.is_editing) => self.show_form(ui, state),
+            _ if is_editable && (check.is_none() || self.is_editing) => self.show_form(ui, state, actions),
             // A phone has room for little more than what changes with each move.
             Some(check) if check.request.is_guided && theme::is_touch_mode(ui) => {
                 show_check(ui, state, check, actions);
                 ui.separator();
-                self.show_scope(ui, state, check, is_editable);
+                self.show_scope(ui, state, check, is_editable, actions);
             }
             Some(check) => {
-                self.show_scope(ui, state, check, is_editable);
+                self.show_scope(ui, state, check, is_editable, actions);
                 ui.separator();
                 show_check(ui, state, check, actions);
             }
@@ -105,7 +106,7 @@ impl OrderPanel {
         }
     }
 
-    fn show_form(&mut self, ui: &mut Ui, state: &State) {
+    fn show_form(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         if state.lesson.is_none() {
             let start = if state.is_on_free_board() { "this move" } else { "the start of a run" };
             ui.label(theme::muted_text(
@@ -136,11 +137,18 @@ impl OrderPanel {
             && let Some(scope) = self.form.submit()
         {
             self.is_editing = false;
-            state.queued_actions.push(OrderAction::Check { scope, is_guided });
+            actions.push(OrderAction::Check { scope, is_guided }.into());
         }
     }
 
-    fn show_scope(&mut self, ui: &mut Ui, state: &State, check: &OrderCheck, is_editable: bool) {
+    fn show_scope(
+        &mut self,
+        ui: &mut Ui,
+        state: &State,
+        check: &OrderCheck,
+        is_editable: bool,
+        actions: &mut Vec<Action>,
+    ) {
         let scope = &check.request.scope;
         scope::show_summary(ui, scope);
         if !is_editable {
@@ -157,18 +165,18 @@ impl OrderPanel {
             let is_guided = check.request.is_guided;
             if state.mode_switch().is_some() && widgets::checkbox_row(ui, is_guided, GUIDE_LABEL).clicked() {
                 let scope = state.playback.remaining_order_scope().unwrap_or_else(|| scope.clone());
-                state.queued_actions.push(OrderAction::Check { scope, is_guided: !is_guided });
+                actions.push(OrderAction::Check { scope, is_guided: !is_guided }.into());
             }
         });
     }
 }
 
-fn show_title(ui: &mut Ui, state: &State) {
+fn show_title(ui: &mut Ui, actions: &mut Vec<Action>) {
     ui.horizontal(|ui| {
         widgets::heading(ui, 2, theme::title_text(TITLE));
         ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
             if widgets::icon_button(ui, Icon::Close, "Close the check", "").clicked() {
-                state.queued_actions.push(OrderAction::ClosePanel);
+                actions.push(OrderAction::ClosePanel.into());
             }
         });
     });
@@ -182,7 +190,7 @@ fn show_check(ui: &mut Ui, state: &State, check: &OrderCheck, actions: &mut Vec<
     if let Some(tested) = tested.filter(|tested| !tested.is_current) {
         if tested_program::show_out_of_date(ui, state, tested, "Check this version") {
             let scope = state.playback.remaining_order_scope().unwrap_or_else(|| check.request.scope.clone());
-            state.queued_actions.push(OrderAction::Check { scope, is_guided });
+            actions.push(OrderAction::Check { scope, is_guided }.into());
         }
         return;
     }
@@ -190,8 +198,8 @@ fn show_check(ui: &mut Ui, state: &State, check: &OrderCheck, actions: &mut Vec<
     // The answer changes with each move, so it keeps its height and the outcomes stay in place.
     let top = ui.cursor().top();
     match report {
-        Some(report) => show_answer(ui, state, report, is_guided),
-        None => show_progress(ui, state),
+        Some(report) => show_answer(ui, report, is_guided, actions),
+        None => show_progress(ui, state, actions),
     }
     if let Some(report) = report.filter(|_| is_guided) {
         show_requests(ui, state, report, actions);
@@ -207,7 +215,7 @@ fn show_check(ui: &mut Ui, state: &State, check: &OrderCheck, actions: &mut Vec<
         ui.add_space(tallest - height);
     }
 
-    outcomes::show(ui, state, check);
+    outcomes::show(ui, state, check, actions);
     if let Some(report) = report.filter(|report| is_guided && !report.summary.is_empty()) {
         ui.label(theme::secondary_text(ui, report.summary.as_str()));
     }
@@ -217,7 +225,7 @@ fn show_check(ui: &mut Ui, state: &State, check: &OrderCheck, actions: &mut Vec<
     }
 }
 
-fn show_progress(ui: &mut Ui, state: &State) {
+fn show_progress(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
     widgets::verdict_heading(ui, Verdict::Undecided, "Checking…");
     let (states, depth, bytes) =
         state.order_progress().map_or((0, 0, 0), |counts| (counts.states, counts.depth, counts.bytes));
@@ -227,13 +235,13 @@ fn show_progress(ui: &mut Ui, state: &State) {
     ui.label(theme::body_text(format!("{states} states, and every order of up to {moves}")));
     ui.horizontal(|ui| {
         if Button::secondary("Stop").show(ui).clicked() {
-            state.queued_actions.push(OrderAction::Stop);
+            actions.push(OrderAction::Stop.into());
         }
         ui.label(theme::secondary_text(ui, format!("{} of {} MiB of memory", bytes >> 20, MAX_BYTES >> 20)));
     });
 }
 
-fn show_answer(ui: &mut Ui, state: &State, report: &Report, is_guided: bool) {
+fn show_answer(ui: &mut Ui, report: &Report, is_guided: bool, actions: &mut Vec<Action>) {
     let verdict = match report.status {
         Status::Fails => Verdict::Violated,
         Status::Passes => Verdict::Holds,
@@ -253,7 +261,7 @@ fn show_answer(ui: &mut Ui, state: &State, report: &Report, is_guided: bool) {
     if let Some(path) = &report.failure
         && Button::primary("Open the failing run").show(ui).clicked()
     {
-        state.queued_actions.push(OrderAction::OpenPath { path: path.clone(), is_failure: true });
+        actions.push(OrderAction::OpenPath { path: path.clone(), is_failure: true }.into());
     }
 }
 

@@ -1,7 +1,8 @@
 //! The table of outcomes, with a column for each request. An outcome that a move rules out stays in place, struck out.
 
+use actions::Action;
+use actions::OrderAction;
 use actions::icon::Icon;
-use actions::orders::OrderAction;
 use actions::text_format::format_count_with_noun;
 use drawing::icons;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
@@ -16,7 +17,7 @@ const ICON_WIDTH: f32 = 26.0;
 const NOTE_WIDTH: f32 = 44.0;
 const HEADER_LINE_HEIGHT: f32 = 17.0;
 
-pub(super) fn show(ui: &mut Ui, state: &State, check: &OrderCheck) {
+pub(super) fn show(ui: &mut Ui, state: &State, check: &OrderCheck, actions: &mut Vec<Action>) {
     let Some(first) = check.outcomes.first() else { return };
     let total = check.outcomes.len();
     let possible = check.possible_outcomes().count();
@@ -36,7 +37,7 @@ pub(super) fn show(ui: &mut Ui, state: &State, check: &OrderCheck) {
         if has_moved
             && widgets::text_link(ui, "Rewind").on_hover_text("Go back to where the check began").clicked()
         {
-            state.queued_actions.push(OrderAction::Rewind);
+            actions.push(OrderAction::Rewind.into());
         }
     });
 
@@ -46,7 +47,7 @@ pub(super) fn show(ui: &mut Ui, state: &State, check: &OrderCheck) {
         for outcome in check.outcomes.iter().take(MAX_ROWS) {
             if show_row(ui, outcome) {
                 let path = outcome.path.clone();
-                state.queued_actions.push(OrderAction::OpenPath { path, is_failure: outcome.is_failure });
+                actions.push(OrderAction::OpenPath { path, is_failure: outcome.is_failure }.into());
             }
         }
     });
