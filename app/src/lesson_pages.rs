@@ -116,7 +116,7 @@ pub fn index_page(all: &[&Lesson]) -> PageFile {
 /// What the current step asks of the learner.
 fn question(course: &ActiveLesson) -> String {
     let mut html = String::new();
-    if let Some(goal) = course.current_step().goal() {
+    if let Some(goal) = course.current_step().goal.as_deref() {
         let _ = writeln!(html, "<p><strong>Goal:</strong> {}</p>", escape_markup(goal));
     }
     if let Some(prediction) = &course.current_step().predict {
@@ -245,7 +245,7 @@ fn step_section(
         illustration.html,
         lesson.id,
     );
-    for note in step.notes() {
+    for note in &step.notes {
         html += &note_as_html(&note, lesson, &app.state().playback)?;
     }
     Ok(html)

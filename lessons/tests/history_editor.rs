@@ -350,5 +350,5 @@ fn lesson_check_names_the_line_of_each_mistake() {
 fn older_prose_that_mentions_history_stays_prose() {
     let text = "---\ntitle: Old\nlab: raft\n---\n## Old {#old}\nexercise: history repeats itself.\ndo: crash n1\nuntil: down(n1)\n";
     let step = &Lesson::parse("old.md", text).unwrap().steps[0];
-    assert!(!step.has_history_task() && step.prose.len() == 1);
+    assert!(step.history_task().is_none() && step.prose.len() == 1);
 }

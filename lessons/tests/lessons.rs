@@ -150,7 +150,12 @@ fn the_check_finds_unneeded_actions_and_false_statements() {
     assert_eq!(told(&|_| {}), "");
     let idle = told(&|lesson| lesson.steps[0].solution.push(StepAction::Wait(sim::Span::secs(1))));
     assert!(idle.contains("can be completed without"), "{idle}");
-    let crash = told(&|lesson| lesson.steps[0].solution.push(StepAction::Command("crash c1".into())));
+    let crash = told(&|lesson| {
+        lesson.steps[0].solution.push(StepAction::Command {
+            command: sim::command::parse_command("crash c1").unwrap(),
+            text: "crash c1".into(),
+        })
+    });
     assert!(crash.contains("#buy") || crash.contains("“buy”"), "{crash}");
     let strip = told(&|lesson| lesson.steps[0].strip = Some("nowhere".to_owned()));
     assert!(strip.contains("there is no view called “nowhere”"), "{strip}");

@@ -60,7 +60,7 @@ fn scene(app: &mut App, stem: &str, description: &str) -> Result<Illustration, S
 fn window(app: &mut App, stem: &str) -> Illustration {
     let state = app.state();
     let step = state.lesson.as_ref().map(|open| open.current_step());
-    let description = if step.is_some_and(|step| step.has_exercise() || step.has_history_task()) {
+    let description = if step.is_some_and(|step| !step.is_about_run()) {
         "The diagram of the exercise, with its solution.".to_owned()
     } else {
         format!("The cluster after this step. {}", state.narration_line())

@@ -17,7 +17,7 @@ pub(super) fn check_actions(
     playback: &Playback,
 ) -> Vec<LessonProblem> {
     let step = session.step();
-    let setup = step.setup_and_demo().0.iter().map(|action| (step.line, action));
+    let setup = step.setup.iter().map(|action| (step.line, action));
     let solution = step.solution.iter().map(|action| (step.lines.solution, action));
 
     let mut problems = Vec::new();

@@ -304,7 +304,9 @@ pub(crate) fn step_expressions(step: &LessonStep) -> Vec<(usize, &Condition, Req
     let mut found = Vec::new();
     found.extend(step.play.iter().map(|play| (step.lines.play, play, RequiredExpressionType::Boolean)));
     found.extend(step.until.iter().map(|until| (step.lines.until, until, RequiredExpressionType::Boolean)));
-    for (line, actions) in [(step.line, &step.setup), (step.lines.solution, &step.solution)] {
+    for (line, actions) in
+        [(step.line, &step.setup), (step.line, &step.demo), (step.lines.solution, &step.solution)]
+    {
         for action in actions {
             match action {
                 StepAction::Until(condition) => {
@@ -356,11 +358,9 @@ fn check_step(
 ) -> Result<(), SolutionReplayError> {
     let problem = |line: usize, reason: &str| LessonProblem::in_step(step, line, reason);
     let problems = &mut report.problems;
-    if step.has_history_task() {
-        let mistakes = run::on_demand::call(|| {
-            step.history_task().map(|task| task.problems(step.lines.until, step.lines.solution))
-        });
-        problems.extend(mistakes.iter().flatten().map(|(line, reason)| problem(*line, reason)));
+    if let Some(task) = step.history_task() {
+        let mistakes = run::on_demand::call(|| task.problems(step.lines.until, step.lines.solution));
+        problems.extend(mistakes.iter().map(|(line, reason)| problem(*line, reason)));
     }
 
     session.play_until_learner_must_act(playback)?;

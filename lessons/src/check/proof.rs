@@ -5,7 +5,6 @@ use sim::Span;
 
 use crate::check::{LessonProblem, check_referenced_names};
 use crate::condition::{Condition, ConditionEventWindow};
-use crate::format::command::StepCommand;
 use crate::format::file::{Lesson, LessonStep, StepAction};
 use crate::format::notes::problem;
 use crate::format::prose::Paragraph;
@@ -57,8 +56,8 @@ impl Counterexample {
 
     /// What removes the assumption, in words, such as "Pothole: Vote not persisted".
     pub fn cause(&self, lesson: &Lesson) -> String {
-        let lab = match self.actions.first().and_then(StepAction::command) {
-            Some(StepCommand::Lab(spec)) => catalog::lab(&spec.lab_id),
+        let lab = match self.actions.first() {
+            Some(StepAction::Lab(spec)) => catalog::lab(&spec.lab_id),
             _ => catalog::lab(&lesson.lab),
         };
         let Some(lab) = lab.filter(|_| self.fault.is_none()) else {
@@ -154,6 +153,7 @@ fn wait_for(condition: &Condition, playback: &mut Playback) -> bool {
 
 /// Checks that each counterexample in a lesson's proofs fails without its assumption, and does not fail with it.
 pub(crate) fn check_proofs(lesson: &Lesson) -> Vec<LessonProblem> {
-    let all = lesson.notes().flat_map(|(_, note)| note.blocks).filter_map(|block| block.counterexample);
+    let all =
+        lesson.notes().flat_map(|(_, note)| &note.blocks).filter_map(|block| block.counterexample.as_ref());
     all.filter_map(|it| Some(problem(it.line, it.check(lesson).err()?))).collect()
 }

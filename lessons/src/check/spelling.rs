@@ -37,8 +37,10 @@ pub fn lesson_misspellings(lesson: &Lesson, text: &str) -> Vec<LessonProblem> {
 
 /// Says what is wrong with a line of `step` that has an instruction's value, but is not that instruction.
 fn misread_instruction(step: &LessonStep, line: usize, key: &str, value: &str) -> Option<String> {
-    let mut instructions = step.scene_lines().chain(step.control_lines()).chain(step.miss_lines());
-    if instructions.any(|(number, _)| number == line) {
+    let is_read = step.scene.iter().any(|figure| figure.line == line)
+        || step.controls.iter().any(|control| control.line == line)
+        || step.misses.iter().any(|miss| miss.line == line);
+    if is_read {
         return None;
     }
 

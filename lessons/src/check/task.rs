@@ -6,11 +6,10 @@ use sim::{Command, Span};
 
 use super::LessonProblem;
 use crate::condition::validation::ConditionValidator;
-use crate::format::command::StepCommand;
 use crate::format::file::{LessonStep, StepAction};
 use crate::session::{LessonSession, StepPhase};
 use crate::task::orders::OrderAction;
-use crate::task::{Availability, Control, ControlLine, Miss, Offer};
+use crate::task::{Availability, Control, Offer};
 
 /// How long a learner can be expected to wait for a condition, in simulated time.
 const MAX_WAIT: Span = Span::secs(60);
@@ -23,10 +22,9 @@ pub(super) fn check_task(session: &LessonSession, playback: &Playback) -> Vec<Le
 
     // A control may name a node that exists only once the solution has changed a setting.
     let runs = [playback, &learner.playback];
-    for (line, text) in step.control_lines() {
-        let controls = ControlLine::parse_all(text).unwrap_or_default();
-        let mut actions =
-            controls.iter().flat_map(|control| &control.variants).flat_map(|variant| &variant.actions);
+    for controls in step.controls.chunk_by(|one, next| one.line == next.line) {
+        let line = controls[0].line;
+        let mut actions = controls.iter().flat_map(|control| control.value.actions());
         let error = actions.find_map(|action| {
             let [before, after] = runs.map(|playback| validate(action, playback));
             before.or(after).err().map(|reason| format!("in the control “{action}”: {reason}"))
@@ -35,9 +33,9 @@ pub(super) fn check_task(session: &LessonSession, playback: &Playback) -> Vec<Le
     }
 
     let names = ConditionValidator::new(Some(playback.run()));
-    for (line, text) in step.miss_lines() {
-        let error = Miss::parse(text).and_then(|miss| names.validate_condition(&miss.condition)).err();
-        problems.extend(error.map(|reason| (line, reason)));
+    for miss in &step.misses {
+        let error = names.validate_condition(&miss.value.condition).err();
+        problems.extend(error.map(|reason| (miss.line, reason)));
     }
 
     let problem =
@@ -95,10 +93,9 @@ impl Learner {
 
     fn check_not_missed(&self, step: &LessonStep) -> Result<(), Problem> {
         let events = self.session.events_visible_to_step_conditions();
-        let holds = |text| Miss::parse(text).is_ok_and(|miss| miss.condition.holds(&self.playback, events));
-        match step.miss_lines().find(|(_, text)| holds(*text)) {
-            Some((line, _)) => {
-                Err((line, "this “missed:” condition holds on the way to the goal".to_owned()))
+        match step.misses.iter().find(|miss| miss.value.condition.holds(&self.playback, events)) {
+            Some(miss) => {
+                Err((miss.line, "this “missed:” condition holds on the way to the goal".to_owned()))
             }
             None => Ok(()),
         }
@@ -123,7 +120,7 @@ impl Learner {
                 && offer.actions.iter().zip(actions).all(is_same)
         });
 
-        let is_drag = matches!(action.command(), Some(StepCommand::Drag { .. }));
+        let is_drag = matches!(action, StepAction::Drag { .. });
         let has_whole_workbench = !self.session.step().has_controls() && !self.playback.is_taking_moves();
         match (fitting.max_by_key(|offer| offer.actions.len()), action) {
             (Some(Offer { name, availability: Availability::Blocked(reason), .. }), _) => {
@@ -173,13 +170,11 @@ impl Learner {
         let figures = self.session.scene(&self.playback).map(|scene| scene.figures).unwrap_or_default();
         let requests = self.playback.order_report().map_or(&[][..], |report| &report.next_requests);
 
-        figures.iter().any(|figure| match (&figure.content, action.command()) {
-            (FigureContent::Orders { is_editable }, Some(StepCommand::Orders(action))) => {
+        figures.iter().any(|figure| match (&figure.content, action) {
+            (FigureContent::Orders { is_editable }, StepAction::Orders(action)) => {
                 *is_editable || matches!(action, OrderAction::OpenFailure)
             }
-            (FigureContent::Orders { .. }, Some(StepCommand::Simulator(command))) => {
-                requests.contains(&command)
-            }
+            (FigureContent::Orders { .. }, StepAction::Command { command, .. }) => requests.contains(command),
             _ => false,
         })
     }

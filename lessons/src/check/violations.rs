@@ -106,8 +106,8 @@ fn mentions(session: &LessonSession, playback: &Playback, harm: &Harm) -> bool {
         session.marked_phrases(playback).iter().any(|phrase| phrase.mark.target.events.contains(&harm.event))
     };
     let is_explained =
-        is_staged(playback, harm) && step.marks().any(|mark| !matches!(mark.passage, Passage::Intro(_)));
-    if is_tested || is_explained || step.ui_elements().any(|element| element == "story") || is_marked() {
+        is_staged(playback, harm) && step.marks.iter().any(|mark| !matches!(mark.passage, Passage::Intro(_)));
+    if is_tested || is_explained || step.show.iter().any(|element| element == "story") || is_marked() {
         return true;
     }
 
@@ -134,7 +134,7 @@ fn tested_guarantees(step: &LessonStep, playback: &Playback) -> Vec<String> {
 }
 
 fn text_of(step: &LessonStep) -> String {
-    let mut parts = vec![step.title.clone(), step.goal().unwrap_or(&step.waiting).to_owned()];
+    let mut parts = vec![step.title.clone(), step.goal.as_deref().unwrap_or(&step.waiting).to_owned()];
     parts.extend(step.predict.iter().map(|prediction| prediction.question.clone()));
     parts.extend(step.paragraphs().map(Paragraph::plain_text));
     parts.join(" ")

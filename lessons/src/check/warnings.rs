@@ -9,7 +9,6 @@ use crate::format::file::LessonStep;
 use crate::format::prose::ProseSpan;
 use crate::library::handle::LessonHandle;
 use crate::session::{LearnerAnswer, LessonSession, StepPhase, starting_run};
-use crate::task::Miss;
 use run::Run;
 use sim::{ProgramSource, RunPosition};
 
@@ -28,11 +27,9 @@ fn warnings_for_single_lab_lesson(lesson: &LessonHandle) -> Vec<LessonProblem> {
     add_names_from_solution(lesson, &mut vocabulary);
     let mut warnings = Vec::new();
     for step in &lesson.steps {
-        let misses = Vec::from_iter(
-            step.miss_lines().filter_map(|(line, text)| Some((line, Miss::parse(text).ok()?))),
-        );
         let conditions = step_expressions(step).into_iter().map(|(line, condition, _)| (line, condition));
-        for (line, condition) in conditions.chain(misses.iter().map(|(line, miss)| (*line, &miss.condition)))
+        for (line, condition) in
+            conditions.chain(step.misses.iter().map(|miss| (miss.line, &miss.value.condition)))
         {
             let warning = |reason: String| LessonProblem::in_step(step, line, &reason);
             warnings.extend(vocabulary.unknown_name_warnings(condition).into_iter().map(warning));

@@ -25,6 +25,12 @@ pub struct NodeSpec {
     pub required: u32,
 }
 
+impl PartialEq for NodeSpec {
+    fn eq(&self, other: &Self) -> bool {
+        (self.exercise.id, self.seed, self.required) == (other.exercise.id, other.seed, other.required)
+    }
+}
+
 impl FromStr for NodeSpec {
     type Err = String;
 

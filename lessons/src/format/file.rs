@@ -49,15 +49,19 @@
 //!
 //! A step's instructions must be in this order. A line that starts with a misspelt key is reported as an error.
 
+mod action;
 mod history_step;
 mod parser;
+mod step;
 
+pub use action::StepAction;
 pub(crate) use parser::{is_indented, parse_setup_actions, starts_with_instruction};
+pub(crate) use step::Numbered;
+pub use step::{
+    AnswerChoice, Hint, HintKind, LessonStep, PredictionQuestion, StepInstructionLineNumbers, StepTask,
+};
 
-use crate::condition::Condition;
-use crate::format::prose::Paragraph;
-use sim::Span;
-use std::fmt;
+use crate::format::notes::Note;
 
 /// The maximum number of words in a step's prose.
 pub const MAX_PROSE_WORDS_PER_STEP: usize = 60;
@@ -127,148 +131,19 @@ pub struct Lesson {
     pub steps: Vec<LessonStep>,
 }
 
-/// One step of a lesson.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct LessonStep {
-    /// The step's ID, which is unique within the lesson.
-    pub id: String,
-    /// The step's heading.
-    pub title: String,
-    /// The line number of the heading, for error messages.
-    pub line: usize,
-    /// The line numbers of its instructions.
-    pub lines: StepInstructionLineNumbers,
-    /// The introductory text.
-    pub prose: Vec<Paragraph>,
-    /// The UI elements that this step reveals. See [`REVEALABLE_UI_ELEMENTS`]. Any other entry is the step's exercise, a note,
-    /// a figure or a mark, in an unspecified form.
-    pub show: Vec<String>,
-    /// The title of the lab's state panel to bring to the front, in lower case, such as `open rows`. Set by `show:
-    /// strip=open-rows`.
-    pub strip: Option<String>,
-    /// The setup actions that run immediately when the step is entered.
-    pub setup: Vec<StepAction>,
-    /// The `play:` condition. The step begins by playing the run automatically until this holds, and then pauses for the learner.
-    pub play: Option<Condition>,
-    /// The status text shown while the step plays the run automatically, until its `play:` condition holds.
-    pub meanwhile: String,
-    /// The prediction question, if any.
-    pub predict: Option<PredictionQuestion>,
-    /// The actions that complete the step, from its `do:` line.
-    pub solution: Vec<StepAction>,
-    /// The label of a button that performs the solution. Empty if there is no button.
-    pub button: String,
-    /// The condition that completes the step.
-    pub until: Option<Condition>,
-    /// The `until:` condition in plain words, shown while the step waits for the learner to act. Empty if the lesson gives none.
-    pub waiting: String,
-    /// The hints, earliest first.
-    pub hints: Vec<Hint>,
-    /// The text shown once the step is done.
-    pub then: Vec<Paragraph>,
-}
-
-impl LessonStep {
-    /// The step's text, the replies to its choices and its closing text.
-    pub(crate) fn paragraphs(&self) -> impl Iterator<Item = &Paragraph> {
-        let replies = self.predict.iter().flat_map(|question| &question.choices).map(|choice| &choice.reply);
-        self.prose.iter().chain(replies).chain(&self.then)
+impl Lesson {
+    /// All notes and proofs, each with the index of the step that it follows.
+    pub fn notes(&self) -> impl Iterator<Item = (usize, &Note)> {
+        self.steps
+            .iter()
+            .enumerate()
+            .flat_map(|(index, step)| step.notes.iter().map(move |note| (index, note)))
     }
-}
 
-/// The line numbers of a step's instructions, from 1. Zero means that the instruction is absent.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct StepInstructionLineNumbers {
-    /// The line of `play:`.
-    pub play: usize,
-    /// The line of `predict:`.
-    pub predict: usize,
-    /// The line of `do:`.
-    pub solution: usize,
-    /// The line of `until:`.
-    pub until: usize,
-}
-
-/// A multiple-choice question. "I am not sure" is always offered as well.
-#[derive(Clone, Debug, PartialEq)]
-pub struct PredictionQuestion {
-    /// The text of the question.
-    pub question: String,
-    /// The choices, in file order.
-    pub choices: Vec<AnswerChoice>,
-}
-
-/// One choice of a question.
-#[derive(Clone, Debug, PartialEq)]
-pub struct AnswerChoice {
-    /// Its line number in the file.
-    pub line: usize,
-    /// The text of the choice.
-    pub text: String,
-    /// The choice is correct if this condition holds in the learner's run.
-    pub when: Option<Condition>,
-    /// Whether the lesson file marks this choice as always correct, with `*`. If the answer depends on what happens in the run, a
-    /// choice has a condition in [`Self::when`] instead.
-    pub right: bool,
-    /// The feedback for a learner who picks this choice.
-    pub reply: Paragraph,
-    /// An expression for the time that the feedback's link jumps to.
-    pub see: Option<Condition>,
-}
-
-/// An action in a step's setup or recorded solution.
-#[derive(Clone, Debug, PartialEq)]
-pub enum StepAction {
-    /// Issue a command in the simulator's syntax. Setting a parameter that cannot change during a run restarts the run.
-    Command(String),
-    /// Let this much time pass.
-    Wait(Span),
-    /// Let time pass until this holds.
-    Until(Condition),
-    /// Rewind the run to the start of the step with this ID.
-    Back(String),
-    /// Move the playback to the time that this expression evaluates to. Written as `look EXPRESSION`.
-    Look(Condition),
-    /// Make the nodes run the source code that the lesson defines under this name, and replay the run from the start.
-    Program(String),
-    /// Search this many generated runs of the current program for a guarantee violation. The action succeeds if none has one. See
-    /// [`run::Playback::violation_free_search_run_count`].
-    Search(u64),
-}
-
-impl fmt::Display for StepAction {
-    /// Formats the action as it is written in a lesson.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            StepAction::Command(text) => f.write_str(text),
-            StepAction::Wait(span) => write!(f, "wait {}", span.to_command_syntax()),
-            StepAction::Until(condition) => write!(f, "until {condition}"),
-            StepAction::Back(step) => write!(f, "back #{step}"),
-            StepAction::Look(moment) => write!(f, "look {moment}"),
-            StepAction::Program(name) => write!(f, "program {name}"),
-            StepAction::Search(runs) => write!(f, "search {runs}"),
-        }
+    /// The note or proof with this ID, and the index of the step that it follows.
+    pub fn note(&self, id: &str) -> Option<(usize, &Note)> {
+        self.notes().find(|(_, note)| note.ids.iter().any(|known| known == id))
     }
-}
-
-/// A hint that appears when the learner is stuck.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Hint {
-    /// How long the learner must go without progress before it appears.
-    pub after: Span,
-    /// What the hint does.
-    pub kind: HintKind,
-}
-
-/// What a hint does.
-#[derive(Clone, Debug, PartialEq)]
-pub enum HintKind {
-    /// Shows text. Any lines after the first are the items of a list.
-    Words(String),
-    /// Tells the learner to look for the UI control with this name.
-    Point(String),
-    /// Shows a "Do it for me" button that performs the step's solution, unless the step already has a button for that.
-    OfferSolution,
 }
 
 /// An error in a lesson, assignment or course file.

@@ -19,7 +19,7 @@ pub const ASSIGNMENT_REQUIREMENT_KEYS: &[&str] =
 
 /// A parsed `lab:` line, such as `raft 2 seed=7 nodes=3`.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct LabRunSpec {
+pub struct LabRunSpec {
     /// The lab's ID.
     pub(crate) lab_id: String,
     /// The lab revision whose defaults apply. `None` means the current revision.
@@ -28,6 +28,19 @@ pub(crate) struct LabRunSpec {
     pub(crate) seed: u64,
     /// The settings that differ from the defaults, as `PARAM=VALUE`.
     pub(crate) setting_assignments: Vec<String>,
+}
+
+impl std::fmt::Display for LabRunSpec {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.lab_id)?;
+        if let Some(revision) = self.revision {
+            write!(f, " {revision}")?;
+        }
+        if self.seed != 1 {
+            write!(f, " seed={}", self.seed)?;
+        }
+        self.setting_assignments.iter().try_for_each(|setting| write!(f, " {setting}"))
+    }
 }
 
 impl LabRunSpec {

@@ -1,8 +1,6 @@
 //! The lesson file format, and the syntax that lessons and assignments share.
 
-pub(crate) mod command;
 pub mod draft;
-pub(crate) mod extras;
 pub mod file;
 pub(crate) mod header;
 pub mod link_encoding;

@@ -318,8 +318,11 @@ impl<'a> SceneChecker<'a> {
 impl LessonStep {
     /// The calls of event functions that the step's marks point at.
     pub(crate) fn marked_calls(&self) -> impl Iterator<Item = Condition> {
-        let targets =
-            self.marks().filter_map(|mark| MarkSpec::parse(&mark.source).ok()).flat_map(|mark| mark.targets);
+        let targets = self
+            .marks
+            .iter()
+            .filter_map(|mark| MarkSpec::parse(&mark.source).ok())
+            .flat_map(|mark| mark.targets);
         targets.filter_map(|target| match target {
             TargetSpec::Events(_, call) => Some(call),
             TargetSpec::Actors(_) | TargetSpec::Items(_) => None,

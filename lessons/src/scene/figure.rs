@@ -6,6 +6,7 @@ use sim::ActorId;
 
 use crate::LessonStep;
 use crate::condition::with_json_boolean;
+use crate::format::file::Numbered;
 use crate::format::suggestions::{suggestion, unknown_word_message};
 
 /// The first words of a `scene:` line that do not name one of the lab's panels.
@@ -52,6 +53,34 @@ pub(crate) fn resembles_figure(value: &str) -> bool {
     words.next().is_some_and(|kind| FIGURE_KINDS.contains(&kind) || words.all(is_argument))
 }
 
+impl LessonStep {
+    /// Parses and adds the `scene:` line with this number. The step follows the steps `earlier`.
+    pub(crate) fn add_scene_line(
+        &mut self,
+        line: usize,
+        text: &str,
+        earlier: &[LessonStep],
+    ) -> Result<(), String> {
+        let figure = FigureLine::parse(line, text)?;
+        match &self.scene[..] {
+            [] => {}
+            [other] if figure.is_some() && other.value.is_some() => {}
+            [_] => return Err("“scene: workbench” must be the step's only “scene:” line".to_owned()),
+            _ => return Err("a step can have at most two “scene:” lines".to_owned()),
+        }
+
+        if let Some(Start::Earlier(id) | Start::EarlierSetup(id)) =
+            figure.as_ref().map(|figure| &figure.start)
+            && self.id != *id
+            && earlier.iter().all(|step| step.id != *id)
+        {
+            return Err(format!("“from=” names the step “{id}”, but no earlier step has that ID"));
+        }
+        self.scene.push(Numbered { line, value: figure });
+        Ok(())
+    }
+}
+
 impl FigureLine {
     /// Returns `None` for `workbench`, which is no figure.
     pub(crate) fn parse(number: usize, value: &str) -> Result<Option<Self>, String> {
@@ -88,31 +117,6 @@ impl FigureLine {
             }
         }
         Ok(Some(line))
-    }
-
-    /// Checks that `value`, on line `number`, can be the next `scene:` line of `step`, which follows the steps `earlier`.
-    pub(crate) fn check(
-        number: usize,
-        value: &str,
-        step: &LessonStep,
-        earlier: &[LessonStep],
-    ) -> Result<(), String> {
-        let line = Self::parse(number, value)?;
-        match Vec::from_iter(step.scene_lines())[..] {
-            [] => {}
-            [(other_number, other)] if line.is_some() && Self::parse(other_number, other)?.is_some() => {}
-            [_] => return Err("“scene: workbench” must be the step's only “scene:” line".to_owned()),
-            _ => return Err("a step can have at most two “scene:” lines".to_owned()),
-        }
-
-        match line.map(|line| line.start) {
-            Some(Start::Earlier(id) | Start::EarlierSetup(id))
-                if !earlier.iter().chain([step]).any(|step| step.id == id) =>
-            {
-                Err(format!("“from=” names the step “{id}”, but no earlier step has that ID"))
-            }
-            _ => Ok(()),
-        }
     }
 
     /// The actors that the line names.

@@ -11,8 +11,9 @@ use crate::{LessonSession, LessonStep};
 impl LessonStep {
     /// Whether one of the step's own `scene:` lines has `drag=`.
     pub fn offers_handles(&self) -> bool {
-        let options = self.scene_lines().filter_map(|(_, line)| line.split('|').next());
-        options.flat_map(str::split_whitespace).any(|word| word.starts_with("drag="))
+        self.figures().any(
+            |line| matches!(&line.figure.content, FigureContent::Panel(spec) if !spec.handles.is_empty()),
+        )
     }
 }
 

@@ -102,11 +102,14 @@ impl LessonSession {
 impl LessonSession {
     /// Returns `None` if the step has neither figures nor marks, or if they describe a demo that is yet to be played.
     fn with_resolution<R>(&self, playback: &Playback, read: impl FnOnce(&Resolution) -> R) -> Option<R> {
-        if !self.lesson().steps[..=self.step_index()].iter().any(LessonStep::has_scene_or_marks) {
+        if !self.lesson().steps[..=self.step_index()]
+            .iter()
+            .any(|step| !step.scene.is_empty() || !step.marks.is_empty())
+        {
             return None;
         }
 
-        if self.phase() != StepPhase::Done && self.step().has_demo() {
+        if self.phase() != StepPhase::Done && !self.step().demo.is_empty() {
             return None;
         }
 
@@ -153,13 +156,12 @@ impl LessonSession {
     /// The figures of the latest step so far that has a `scene:` line.
     fn fitted_figures(&self, playback: &Playback) -> Vec<FigureLine> {
         let steps = &self.lesson().steps[..=self.step_index()];
-        let Some(owner) = steps.iter().rposition(|step| step.scene_lines().next().is_some()) else {
+        let Some(owner) = steps.iter().rposition(|step| !step.scene.is_empty()) else {
             return Vec::new();
         };
 
         let mut figures = Vec::new();
-        for (number, text) in steps[owner].scene_lines() {
-            let Ok(Some(mut line)) = FigureLine::parse(number, text) else { continue };
+        for mut line in steps[owner].figures().cloned() {
             // A letter belongs to one step's text.
             line.shade = line.shade.filter(|_| owner == self.step_index());
             // Only the step that offers handles is prepared for its past to change.
@@ -191,15 +193,15 @@ impl Resolution {
         let figures = session.fitted_figures(playback);
         let since = figures.iter().map(|line| session.first_event(&line.start)).min().unwrap_or_default();
 
-        let is_on_screen = |mark: &WrittenMark| match mark.passage {
+        let is_on_screen = |mark: &&WrittenMark| match mark.passage {
             _ if inputs.is_other_run => false,
             Passage::Intro(_) => true,
             Passage::Reply(choice) => inputs.reply == Some(choice),
             Passage::Closing => inputs.is_done,
         };
         let mut marks = Vec::new();
-        for phrase in session.step().marks().filter(is_on_screen) {
-            TrackedMark::add_phrase(&mut marks, phrase, since);
+        for phrase in session.step().marks.iter().filter(is_on_screen) {
+            TrackedMark::add_phrase(&mut marks, phrase.clone(), since);
         }
 
         let end = session.explained_event_count().unwrap_or(playback.shown_event_count());

@@ -5,7 +5,6 @@ use sim::{ProgramSource, RunPosition, Span, Time};
 
 use super::{LessonSession, SolutionReplayError};
 use crate::condition::{Condition, ConditionEventWindow, ConditionValue};
-use crate::format::command::StepCommand;
 use crate::format::file::StepAction;
 
 /// The maximum simulated time to wait for a condition in a recorded solution or in a step's `play`.
@@ -48,29 +47,36 @@ impl LessonSession {
         action: &StepAction,
         playback: &mut Playback,
     ) -> Result<(), SolutionReplayError> {
+        self.try_start_action(action, playback)
+            .map_err(|reason| self.solution_error(action.to_string(), &reason))
+    }
+
+    fn try_start_action(&mut self, action: &StepAction, playback: &mut Playback) -> Result<(), String> {
         match action {
-            StepAction::Command(text) => StepCommand::parse(text)
-                .and_then(|command| perform_command(self, command, playback))
-                .map_err(|reason| self.solution_error(text.clone(), &reason)),
-            StepAction::Program(name) => self
-                .load_program(name, playback)
-                .map_err(|reason| self.solution_error(format!("program {name}"), reason)),
-            StepAction::Search(runs) => self
-                .test_program(*runs, playback)
-                .map_err(|reason| self.solution_error(format!("search {runs}"), &reason)),
-            StepAction::Wait(span) => {
-                wait(*span, playback).map_err(|reason| self.solution_error(action.to_string(), &reason))
+            StepAction::Command { command: sim::Command::Set { parameter, value }, .. } => {
+                playback.set_parameter(&format!("{parameter}={value}")).map_err(|error| error.to_string())?;
+                finish_replay(playback);
             }
-            StepAction::Until(condition) => self
-                .run_until(condition, playback)
-                .map_err(|reason| self.solution_error(format!("until {condition}"), &reason)),
-            StepAction::Look(moment) => self
-                .look_at(moment, playback)
-                .map_err(|reason| self.solution_error(format!("look {moment}"), reason)),
-            StepAction::Back(id) => self
-                .go_back(id, playback)
-                .map_err(|reason| self.solution_error(format!("back #{id}"), reason)),
+            StepAction::Command { command, .. } => {
+                playback.issue_command(command.clone()).map_err(|error| error.to_string())?;
+            }
+            StepAction::Lab(spec) => *playback = Playback::new(spec.to_run()?),
+            StepAction::Replay(name) => *playback = Playback::new(crate::library::recordings::open(name)?),
+            StepAction::Drag { handle, value } => {
+                run::on_demand::call(|| self.drag(handle, value, playback))?;
+                finish_replay(playback);
+            }
+            StepAction::Orders(action) => run::on_demand::call(|| action.clone().start(playback))?,
+            // Only the UI has the learner's saved programs, so it handles `continue`.
+            StepAction::Continue { .. } => {}
+            StepAction::Program(name) => self.load_program(name, playback)?,
+            StepAction::Search(runs) => self.test_program(*runs, playback)?,
+            StepAction::Wait(span) => wait(*span, playback)?,
+            StepAction::Until(condition) => self.run_until(condition, playback)?,
+            StepAction::Look(moment) => self.look_at(moment, playback)?,
+            StepAction::Back(id) => self.go_back(id, playback)?,
         }
+        Ok(())
     }
 
     fn load_program(&self, name: &str, playback: &mut Playback) -> Result<(), &'static str> {
@@ -185,32 +191,6 @@ fn wait(span: Span, playback: &mut Playback) -> Result<(), String> {
         Some(reason) => Err(format!("the run cannot continue after {now}: {reason}")),
         None => Ok(()),
     }
-}
-
-fn perform_command(
-    session: &LessonSession,
-    command: StepCommand<'_>,
-    playback: &mut Playback,
-) -> Result<(), String> {
-    match command {
-        StepCommand::Lab(spec) => *playback = Playback::new(spec.to_run()?),
-        StepCommand::Drag { handle, value } => {
-            run::on_demand::call(|| session.drag(handle, value, playback))?;
-            finish_replay(playback);
-        }
-        StepCommand::Orders(action) => run::on_demand::call(|| action.start(playback))?,
-        StepCommand::Replay(name) => *playback = Playback::new(crate::library::recordings::open(name)?),
-        // Only the UI has the learner's saved programs, so it handles `continue`.
-        StepCommand::Continue { .. } => {}
-        StepCommand::Simulator(sim::Command::Set { parameter, value }) => {
-            playback.set_parameter(&format!("{parameter}={value}")).map_err(|error| error.to_string())?;
-            finish_replay(playback);
-        }
-        StepCommand::Simulator(command) => {
-            playback.issue_command(command).map_err(|error| error.to_string())?;
-        }
-    }
-    Ok(())
 }
 
 /// Replaces the run's program, and replays the run up to the position that was shown.

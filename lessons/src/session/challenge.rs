@@ -9,7 +9,6 @@ use super::checkpoints::Checkpoint;
 use super::{LessonSession, SolutionReplayError};
 use crate::assignment::judge::Judge;
 use crate::assignment::judge::task::Task;
-use crate::format::command::StepCommand;
 use crate::format::file::StepAction;
 use crate::scene::SceneCache;
 
@@ -36,8 +35,8 @@ impl LessonSession {
         run.parameters.set_code(learner_run.parameters.code().or(checkpoint.parameters.code()).cloned());
 
         for action in &self.step().solution {
-            if let Some(StepCommand::Simulator(sim::Command::Set { parameter, .. })) = action.command()
-                && let Ok((index, _)) = run.parameters.find(&parameter)
+            if let Some(sim::Command::Set { parameter, .. }) = action.command()
+                && let Ok((index, _)) = run.parameters.find(parameter)
                 && let Some(value) = learner_run.parameters.value_at(index)
             {
                 run.parameters.set_value(index, value);
@@ -56,7 +55,7 @@ impl LessonSession {
     /// If the step is a challenge with a scene, replaces an earlier failure on screen with the run that its marks describe: its
     /// demo, or else its own run. The program and its passed trials stay.
     pub fn return_to_run_of_scene(&mut self, playback: &mut Playback) {
-        if self.step().has_demo() {
+        if !self.step().demo.is_empty() {
             // The learner's program may never meet one of the demo's conditions. The scene then shows the run so far.
             self.play_demo(playback).ok();
             return;
@@ -65,7 +64,7 @@ impl LessonSession {
         let Some(tested) = self.base_run_for_testing_program(playback.run()) else { return };
         let is_own_run = self.start().run.commands == playback.run().commands
             && tested.parameters == *playback.parameters();
-        if is_own_run || self.step().scene_lines().next().is_none() {
+        if is_own_run || self.step().scene.is_empty() {
             return;
         }
 
@@ -88,12 +87,12 @@ impl LessonSession {
     /// If the step has a `demo:` line, performs it in a new run of the program that has just passed. The passed trials stay.
     pub(super) fn play_demo(&mut self, playback: &mut Playback) -> Result<(), SolutionReplayError> {
         let tested = self.base_run_for_testing_program(playback.run());
-        let Some(tested) = tested.filter(|_| self.step().has_demo()) else { return Ok(()) };
+        let Some(tested) = tested.filter(|_| !self.step().demo.is_empty()) else { return Ok(()) };
         let passed = playback.violation_free_search_run_count();
         playback.switch_run_keeping_old_branch(tested, RunPosition::START);
 
         let lesson = self.lesson.clone();
-        let (_, demo) = lesson.steps[self.step_index].setup_and_demo();
+        let demo = &lesson.steps[self.step_index].demo;
         let result = demo.iter().try_for_each(|action| self.perform_action(action, playback));
 
         self.explain_with_run(playback, passed);

@@ -10,7 +10,6 @@ use super::departure::is_same_run;
 use super::queue::SolutionQueue;
 use super::{LessonSession, SolutionReplayError, StepPhase};
 use crate::condition::ConditionEventWindow;
-use crate::format::command::StepCommand;
 use crate::format::file::StepAction;
 use crate::scene::{SceneCache, StepPeriods};
 
@@ -89,7 +88,7 @@ impl Checkpoint {
 impl StepAction {
     /// Whether the action discards the run, so that nothing before it matters.
     pub(crate) fn starts_new_run(&self) -> bool {
-        matches!(self.command(), Some(StepCommand::Lab(_) | StepCommand::Replay(_)))
+        matches!(self, Self::Lab(_) | Self::Replay(_))
     }
 }
 
@@ -200,7 +199,7 @@ impl LessonSession {
     pub(crate) fn periods_of_step(&self, index: usize) -> StepPeriods {
         // A drag replays the run from its start, and then only the first event is sure to keep its number.
         // A demo is a run of its own.
-        if self.lesson.steps.get(index).is_some_and(|step| step.offers_handles() || step.has_demo()) {
+        if self.lesson.steps.get(index).is_some_and(|step| step.offers_handles() || !step.demo.is_empty()) {
             return StepPeriods::default();
         }
         self.checkpoints.get(index).map(|checkpoint| checkpoint.periods).unwrap_or_default()
@@ -221,7 +220,7 @@ impl LessonSession {
 
         let lesson = self.lesson.clone();
         let mut setup_start = playback.shown_event_count();
-        let result = lesson.steps[self.step_index].setup_and_demo().0.iter().try_for_each(|action| {
+        let result = lesson.steps[self.step_index].setup.iter().try_for_each(|action| {
             self.perform_action(action, playback)?;
             // An action may rewind the run, or start another.
             setup_start = setup_start.min(playback.shown_event_count());

@@ -10,7 +10,7 @@ use sim::{Command, Span, Time};
 use super::{LessonSession, SolutionReplayError, StepPhase, StepPhaseChange, make_room_to_wait};
 use crate::condition::ConditionEventWindow;
 use crate::format::file::StepAction;
-use crate::task::{Control, ControlLine, Miss, Task};
+use crate::task::{Control, ControlLine, Task};
 
 /// How long the network must be quiet before the run pauses. It covers a node's work between two messages.
 const QUIET_PERIOD: Span = Span::millis(120);
@@ -37,23 +37,24 @@ impl LessonSession {
     /// The current step's controls, and whether its goal has been missed.
     pub fn task(&self, playback: &Playback) -> Task {
         let step = self.step();
-        if !step.has_controls() && step.miss_lines().next().is_none() {
+        if !step.has_controls() && step.misses.is_empty() {
             return Task::default();
         }
 
         run::on_demand::call(|| {
-            let parse = |text| ControlLine::parse_all(text).unwrap_or_default();
             let mut lines: Vec<ControlLine> =
-                step.control_lines().flat_map(|(_, text)| parse(text)).collect();
+                step.controls.iter().map(|control| control.value.clone()).collect();
             if !playback.is_taking_moves() && needs_default_wait(&lines, playback) {
-                lines.extend(parse(DEFAULT_WAIT));
+                lines.extend(ControlLine::parse_all(DEFAULT_WAIT).unwrap_or_default());
             }
 
             let events = self.events_visible_to_step_conditions();
-            let mut misses = step.miss_lines().filter_map(|(_, text)| Miss::parse(text).ok());
+            let mut misses = step.misses.iter().map(|miss| &miss.value);
             Task {
                 controls: lines.into_iter().map(|line| Control::new(line, playback)).collect(),
-                miss: misses.find(|miss| miss.condition.holds(playback, events)).map(|miss| miss.reason),
+                miss: misses
+                    .find(|miss| miss.condition.holds(playback, events))
+                    .map(|miss| miss.reason.clone()),
             }
         })
     }
@@ -105,7 +106,8 @@ impl LessonSession {
 
         let mut unsent = Vec::new();
         for action in &self.step().solution {
-            let (StepAction::Command(text), Some(command)) = (action, action.command_in(playback)) else {
+            let (StepAction::Command { text, .. }, Some(command)) = (action, action.command_in(playback))
+            else {
                 continue;
             };
             match sent.iter().position(|other| is_same_request(other, &command)) {

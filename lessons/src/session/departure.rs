@@ -5,10 +5,8 @@ use sim::{Command, Parameters, RunPosition};
 
 use super::checkpoints::Moment;
 use super::{LessonSession, StepPhase};
-use crate::format::command::StepCommand;
 use crate::format::file::{LessonStep, StepAction};
 use crate::scene::SceneCache;
-use crate::task::ControlLine;
 
 /// Why the step's question, marks and explanation do not apply to the run on screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -220,21 +218,11 @@ impl LessonStep {
         !self.button.is_empty() || self.solution.is_empty()
     }
 
-    /// An exercise hides the run.
-    pub(crate) fn is_about_run(&self) -> bool {
-        !self.has_exercise() && !self.has_history_task()
-    }
-
     /// Whether the step's solution, controls or handles change a setting.
     fn offers_settings(&self) -> bool {
-        let is_setting = |action: &StepAction| {
-            matches!(action.command(), Some(StepCommand::Simulator(Command::Set { .. })))
-        };
-        let has_control = |(_, text)| {
-            let lines = run::on_demand::call(|| ControlLine::parse_all(text)).unwrap_or_default();
-            lines.iter().flat_map(|line| &line.variants).flat_map(|variant| &variant.actions).any(is_setting)
-        };
-        self.offers_handles() || self.solution.iter().any(is_setting) || self.control_lines().any(has_control)
+        let controls = self.controls.iter().flat_map(|control| control.value.actions());
+        let mut actions = self.solution.iter().chain(controls);
+        self.offers_handles() || actions.any(|action| matches!(action.command(), Some(Command::Set { .. })))
     }
 
     /// Whether the step's solution switches to another run.

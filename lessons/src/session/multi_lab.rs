@@ -1,7 +1,6 @@
 //! Lessons that use more than one lab. A step whose `first:` line begins with `lab ID …` starts a new run, described like the
 //! header's `lab:` line.
 
-use crate::format::command::StepCommand;
 use crate::format::file::{Lesson, StepAction};
 use crate::format::header::LabRunSpec;
 
@@ -12,8 +11,8 @@ pub(crate) fn split_by_lab(lesson: &Lesson) -> Vec<Lesson> {
     let mut scenes = vec![empty.clone()];
     for step in &lesson.steps {
         let mut step = step.clone();
-        if let Some(StepCommand::Lab(LabRunSpec { lab_id, revision, seed, setting_assignments })) =
-            step.setup.first().and_then(StepAction::command)
+        if let Some(StepAction::Lab(LabRunSpec { lab_id, revision, seed, setting_assignments })) =
+            step.setup.first().cloned()
         {
             step.setup.remove(0);
             // Unlike the header, an action that names no revision runs the current one.
@@ -48,7 +47,7 @@ mod tests {
     fn a_lab_action_without_a_revision_means_the_current_one() {
         let revision = |action: &str| {
             let mut lesson = crate::find("lost-write").unwrap().clone();
-            lesson.steps[0].setup = vec![StepAction::Command(action.to_owned())];
+            lesson.steps[0].setup = crate::format::file::parse_setup_actions(action).unwrap();
             split_by_lab(&lesson)[0].revision
         };
         assert_eq!(revision("lab yours"), catalog::lab("yours").unwrap().about().revision);

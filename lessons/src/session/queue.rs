@@ -161,7 +161,12 @@ impl LessonSession {
                         return;
                     }
                 }
-                StepAction::Command(_)
+                StepAction::Command { .. }
+                | StepAction::Lab(_)
+                | StepAction::Replay(_)
+                | StepAction::Drag { .. }
+                | StepAction::Orders(_)
+                | StepAction::Continue { .. }
                 | StepAction::Back(_)
                 | StepAction::Look(_)
                 | StepAction::Program(_) => {

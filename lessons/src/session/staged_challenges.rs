@@ -3,7 +3,6 @@
 //! `first: program starter; continue LESSON~STEP` loads the starter, which the window replaces with the learner's program from
 //! that step, if there is one. `continue #STEP` names a step of the same lesson. Checks always use the starter.
 
-use crate::format::command::StepCommand;
 use crate::format::file::{Lesson, LessonStep, StepAction};
 
 /// Splits a step reference, `LESSON~STEP` or `#STEP`, into (lesson ID, step ID). The lesson ID is `None` for `#STEP`. Returns
@@ -19,8 +18,10 @@ impl LessonStep {
     /// Returns the earlier step from which this step takes over the learner's code, as (lesson ID, step ID). Returns `None` if
     /// this step's setup has no `continue` action. `lesson` is the lesson that contains this step.
     pub fn step_supplying_starting_program<'a>(&'a self, lesson: &'a Lesson) -> Option<(&'a str, &'a str)> {
-        self.setup.iter().find_map(|action| match action.command()? {
-            StepCommand::Continue { lesson: other, step } => Some((other.unwrap_or(&lesson.id), step)),
+        self.setup.iter().find_map(|action| match action {
+            StepAction::Continue { lesson: other, step } => {
+                Some((other.as_deref().unwrap_or(&lesson.id), step.as_str()))
+            }
             _ => None,
         })
     }

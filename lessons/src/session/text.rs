@@ -25,7 +25,7 @@ impl LessonSession {
     /// The UI elements revealed by the current step and all earlier ones.
     pub fn ui_elements_revealed_so_far(&self) -> Vec<&str> {
         let steps = &self.lesson.steps[..=self.step_index];
-        let mut panels: Vec<&str> = steps.iter().flat_map(LessonStep::ui_elements).collect();
+        let mut panels: Vec<&str> = steps.iter().flat_map(|step| &step.show).map(String::as_str).collect();
         panels.order_with(Ord::cmp);
         panels.dedup();
         panels

@@ -3,8 +3,7 @@
 use sim::{ActorId, Command};
 
 use crate::condition::Condition;
-use crate::format::command::StepCommand;
-use crate::format::file::{LessonStep, StepAction, parse_setup_actions};
+use crate::format::file::{LessonStep, Numbered, StepAction, parse_setup_actions};
 
 pub(crate) const TASK_KEYS: [&str; 3] = ["goal", "controls", "missed"];
 
@@ -40,14 +39,21 @@ struct Choice {
     word: String,
 }
 
-/// Checks that `step` can have a line with `key`, which is one of [`TASK_KEYS`], and `value`.
-pub(crate) fn check_task_line(key: &str, value: &str, step: &LessonStep) -> Result<(), String> {
-    match key {
-        "controls" => ControlLine::parse_all(value).map(drop),
-        "missed" => Miss::parse(value).map(drop),
-        _ if value.is_empty() => Err("“goal:” needs a sentence that says what to achieve".to_owned()),
-        _ if step.goal().is_some() => Err("a step can have only one “goal:” line".to_owned()),
-        _ => Ok(()),
+impl LessonStep {
+    /// Parses and adds the line with this number, whose `key` is one of [`TASK_KEYS`].
+    pub(crate) fn add_task_line(&mut self, key: &str, line: usize, text: &str) -> Result<(), String> {
+        match key {
+            "controls" => self
+                .controls
+                .extend(ControlLine::parse_all(text)?.into_iter().map(|value| Numbered { line, value })),
+            "missed" => self.misses.push(Numbered { line, value: Miss::parse(text)? }),
+            _ if text.is_empty() => {
+                return Err("“goal:” needs a sentence that says what to achieve".to_owned());
+            }
+            _ if self.goal.is_some() => return Err("a step can have only one “goal:” line".to_owned()),
+            _ => self.goal = Some(text.to_owned()),
+        }
+        Ok(())
     }
 }
 
@@ -58,14 +64,17 @@ pub(crate) fn resembles_controls(value: &str) -> bool {
     let has_choices = controls.iter().any(|control| control.variants.len() > 1);
 
     // Any sentence such as “only n1 can write” parses as a lab's command, so that alone is no evidence.
-    let mut actions =
-        controls.iter().flat_map(|control| &control.variants).flat_map(|variant| &variant.actions);
-    let is_built_in = actions
-        .any(|action| !matches!(action.command(), Some(StepCommand::Simulator(Command::LabCommand { .. }))));
+    let mut actions = controls.iter().flat_map(ControlLine::actions);
+    let is_built_in = actions.any(|action| !matches!(action.command(), Some(Command::LabCommand { .. })));
     has_choices || names_actor && (is_built_in || value.contains('|'))
 }
 
 impl ControlLine {
+    /// The actions of all variants.
+    pub(crate) fn actions(&self) -> impl Iterator<Item = &StepAction> {
+        self.variants.iter().flat_map(|variant| &variant.actions)
+    }
+
     /// Parses the controls of one line, which are separated by `;`.
     pub(crate) fn parse_all(value: &str) -> Result<Vec<Self>, String> {
         let texts = value.split(';').map(str::trim).filter(|text| !text.is_empty());
@@ -175,8 +184,10 @@ fn parse_choices(list: &str) -> Result<Vec<Choice>, String> {
 fn parse_actions(text: &str) -> Result<Vec<StepAction>, String> {
     let actions = parse_setup_actions(&text.replace('&', ";"))?;
     let is_allowed = |action: &&StepAction| {
-        matches!(action, StepAction::Wait(_) | StepAction::Until(_))
-            || matches!(action.command(), Some(StepCommand::Simulator(_) | StepCommand::Orders(_)))
+        matches!(
+            action,
+            StepAction::Wait(_) | StepAction::Until(_) | StepAction::Command { .. } | StepAction::Orders(_)
+        )
     };
     match actions.iter().find(|action| !is_allowed(action)) {
         Some(action) => Err(format!("a control can run a command, “wait” or “until”, but not “{action}”")),
@@ -186,6 +197,7 @@ fn parse_actions(text: &str) -> Result<Vec<StepAction>, String> {
 }
 
 /// A `missed:` line.
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Miss {
     pub condition: Condition,
     pub reason: String,

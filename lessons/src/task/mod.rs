@@ -1,10 +1,10 @@
 //! What a step gives the learner to work with: its `controls:` lines, and the `missed:` lines that say when to start again.
 
-mod line;
+pub mod line;
 mod offer;
 pub(crate) mod orders;
 
-pub(crate) use line::{ControlLine, Miss, TASK_KEYS, check_task_line, resembles_controls};
+pub(crate) use line::{ControlLine, Miss, TASK_KEYS, resembles_controls};
 pub use offer::{Availability, Control, Offer};
 
 /// The current step's controls, as they apply to the moment shown.

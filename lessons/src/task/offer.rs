@@ -5,7 +5,6 @@ use sim::command::{ActorSelector, Command, LinkSelector, MessageSelector};
 use sim::view::{ActiveFault, ActorStatus, ActorView, ClusterView};
 
 use super::line::{ControlLine, Variant};
-use crate::format::command::StepCommand;
 use crate::format::file::StepAction;
 
 /// A button, or a label with a row of them.
@@ -69,14 +68,18 @@ impl Offer {
     fn of_command(command: &Command, playback: &Playback) -> Self {
         let text = playback.lab().names().format_with_aliases(command);
         let name = sim::kit::capitalized(&text);
-        Self { name, actions: vec![StepAction::Command(text)], availability: Availability::Ready }
+        Self {
+            name,
+            actions: vec![StepAction::Command { command: command.clone(), text }],
+            availability: Availability::Ready,
+        }
     }
 }
 
 impl StepAction {
     /// The simulator's command that this action issues, with the aliases of the run's lab resolved.
     pub fn command_in(&self, playback: &Playback) -> Option<Command> {
-        let Some(StepCommand::Simulator(mut command)) = self.command() else { return None };
+        let mut command = self.command()?.clone();
         playback.lab().names().resolve_aliases(&mut command);
         Some(command)
     }

@@ -5,7 +5,6 @@ use run::search::every_order::{self, Scope};
 use run::search::order_check::{Position, Status};
 
 use crate::condition::ConditionValue;
-use crate::format::command::StepCommand;
 use crate::format::file::StepAction;
 use crate::format::suggestions::unknown_word_message;
 
@@ -24,11 +23,20 @@ const SUBJECTS: [&str; 11] = [
     "stuck",
 ];
 
-pub(crate) enum OrderAction {
+#[derive(Clone, Debug, PartialEq)]
+pub enum OrderAction {
     /// `check orders SCOPE` or `guide orders SCOPE`.
     Check { scope: Option<Scope>, is_guided: bool },
     /// `open failure`.
     OpenFailure,
+}
+
+impl std::fmt::Display for OrderAction {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let Self::Check { scope, is_guided } = self else { return f.write_str("open failure") };
+        f.write_str(if *is_guided { "guide orders" } else { "check orders" })?;
+        scope.iter().try_for_each(|scope| write!(f, " {}", scope.to_string().replace(';', ",")))
+    }
 }
 
 impl OrderAction {
@@ -70,7 +78,7 @@ fn open_failure(playback: &mut Playback) -> Result<(), String> {
 impl StepAction {
     /// Whether this is `check orders`, `guide orders` or `open failure`.
     pub fn is_about_orders(&self) -> bool {
-        matches!(self.command(), Some(StepCommand::Orders(_)))
+        matches!(self, Self::Orders(_))
     }
 }
 

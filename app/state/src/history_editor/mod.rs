@@ -35,11 +35,11 @@ pub(crate) struct HistoryAttempt {
 
 impl HistoryAttempt {
     pub(crate) fn begin(step: &LessonStep) -> Option<Box<Self>> {
-        if !step.has_history_task() {
+        if step.history_task().is_none() {
             return None;
         }
         run::on_demand::call(|| {
-            let task = step.history_task()?;
+            let task = step.history_task()?.clone();
             let editor = HistoryEditor::new(task.setup, task.goal.first_model());
             Some(Box::new(Self { editor, goal: task.goal, solution: task.solution }))
         })

@@ -203,7 +203,8 @@ impl ActiveLesson {
 
     /// Shows the note with this ID in place of the step, if there is such a note.
     pub(super) fn open_note(&mut self, id: &str) {
-        self.reading = self.lesson().note(id).map(|(_, note)| Reading { note, shown_block: None });
+        self.reading =
+            self.lesson().note(id).map(|(_, note)| Reading { note: note.clone(), shown_block: None });
     }
 
     /// A copy whose step waits for nothing and records no progress, so that it can stay open beside another run.

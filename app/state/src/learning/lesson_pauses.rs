@@ -34,7 +34,9 @@ impl LessonPauseScheduler {
     pub fn schedule_pause_after_command(&mut self, step: &LessonStep, playback: &Playback) -> bool {
         self.learner_commands_in_step += 1;
         self.pending_pause = None;
-        let is_command = |action: &StepAction| matches!(action, StepAction::Command(_));
+        let is_command = |action: &StepAction| {
+            matches!(action, StepAction::Command { .. } | StepAction::Drag { .. } | StepAction::Orders(_))
+        };
         // The waits before the first command, between each two, and after the last.
         let gaps: Vec<&[StepAction]> = step.solution.split(is_command).collect();
         if !step.button.is_empty() || self.learner_commands_in_step + 1 >= gaps.len() {

@@ -179,7 +179,7 @@ fn check_step(start: &ActiveLesson, playback: &Playback) -> Result<(), String> {
         disturb(&mut state, disturbance.clone());
 
         let step = start.current_step();
-        let is_about_run = !step.has_exercise() && !step.has_history_task();
+        let is_about_run = step.is_about_run();
         let has_changed = is_about_run && state.playback.run() != ending_playback.run();
         if state.is_explanation_shown() == has_changed {
             return Err(format!(

@@ -248,7 +248,7 @@ impl Learner {
                 let is_own = solved.playback.run().commands == self.state().playback.run().commands;
                 is_own.then_some(()).ok_or("the scene shows an earlier failure".to_owned())
             }
-            StepAction::Command(text) if let Some(drag) = text.strip_prefix("drag ") => self.drag(drag),
+            StepAction::Drag { handle, value } => self.drag(handle, value),
             _ => {
                 let command = action.command_in(playback).filter(|_| playback.is_taking_moves());
                 self.make_move(&command.ok_or(format!("nothing on screen does “{action}”"))?)
@@ -310,8 +310,7 @@ impl Learner {
     }
 
     /// Moves a handle one notch at a time, as the arrow keys do. `drag` is like `timeout=2s`.
-    fn drag(&mut self, drag: &str) -> Outcome {
-        let (id, value) = drag.split_once('=').expect("`lesson check` has parsed it");
+    fn drag(&mut self, id: &str, value: &str) -> Outcome {
         let (sign, size) = value.strip_prefix('-').map_or((1, value), |size| (-1, size));
         let size = size.parse().or_else(|_| size.parse::<Span>().map(|span| span.0 as i64));
         let target = sign * size.expect("`lesson check` has parsed it");

@@ -120,8 +120,7 @@ impl Rules {
         let checked = self.checked(step);
 
         // These explanations are about an exercise or a program, and not about the run.
-        if definition.has_exercise() || definition.has_history_task() || definition.is_programming_exercise()
-        {
+        if !definition.is_about_run() || definition.is_programming_exercise() {
             return Ok(());
         }
 

@@ -1,6 +1,9 @@
 //! Parses a lesson file, line by line.
 
+use super::StepTask;
+use super::action::CONTINUE_USAGE;
 use super::history_step;
+use super::history_step::HistoryLines;
 use super::{
     AnswerChoice, Hint, HintKind, Lesson, LessonFileError, LessonStep, MAX_LESSON_FILE_BYTES,
     MAX_PROSE_WORDS_PER_STEP, MAX_RUNS_PER_SEARCH_ACTION, MAX_STEPS_PER_LESSON, PredictionQuestion,
@@ -8,17 +11,14 @@ use super::{
 };
 use crate::condition::Condition;
 use crate::exercise::{Kind, Spec};
-use crate::format::command::{CONTINUE_USAGE, StepCommand};
 use crate::format::header::{
     ASSIGNMENT_HEADER_KEYS, ASSIGNMENT_REQUIREMENT_KEYS, LabRunSpec, display_file_name,
 };
 use crate::format::notes::Note;
 use crate::format::prose::Paragraph;
 use crate::format::suggestions::{closest_match, suggestion};
-use crate::scene::{
-    FigureLine, Passage, WrittenMark, parse_marked_paragraph, resembles_figure, split_choice_and_target,
-};
-use crate::task::{TASK_KEYS, check_task_line, resembles_controls};
+use crate::scene::{Passage, WrittenMark, parse_marked_paragraph, resembles_figure, split_choice_and_target};
+use crate::task::{TASK_KEYS, resembles_controls};
 use sim::Span;
 use sim::collections::ordered::SortedSet;
 
@@ -73,7 +73,7 @@ impl Lesson {
                 return Err(LessonFileError { file: display_file_name(id), line: step.line, reason });
             }
         }
-        let notes: Vec<Note> = lesson.notes().map(|(_, note)| note).collect();
+        let notes: Vec<&Note> = lesson.notes().map(|(_, note)| note).collect();
         for note in &notes {
             if let Some(taken) = note.ids.iter().find(|id| !seen.insert(id.as_str())) {
                 let reason = format!("a step or another note already has the ID “{taken}”");
@@ -342,37 +342,36 @@ impl LessonParser<'_> {
         let (title, id) = (title.trim().to_owned(), id.to_owned());
         let mut step = LessonStep { id, title, line: self.line_index + 1, ..LessonStep::default() };
         self.line_index += 1;
+        let mut history: Option<HistoryLines> = None;
         let mut last = 0;
         let mut paragraph = String::new();
         while let Some(line) = self.current_line().map(str::to_owned) {
             // Before the instructions, a subheading is part of the text.
-            let is_text_over = last > 0 || step.scene_lines().next().is_some() || step.has_controls();
+            let is_text_over = last > 0 || !step.scene.is_empty() || step.has_controls();
             if strip_leading_word(&line, "##").is_some() || is_text_over && is_section_heading(&line) {
                 break;
             }
             if let Some(value) = scene_value(&line).filter(|_| self.has_scenes) {
                 self.end_paragraph(&mut paragraph, &mut step.prose)?;
-                let number = self.line_index + 1;
-                FigureLine::check(number, value, &step, earlier).map_err(|reason| self.error(reason))?;
-                step.add_scene_line(number, value);
+                step.add_scene_line(self.line_index + 1, value, earlier)
+                    .map_err(|reason| self.error(reason))?;
                 self.line_index += 1;
                 continue;
             }
             if let Some((key, value)) = task_line(&line, is_text_over) {
                 self.end_paragraph(&mut paragraph, &mut step.prose)?;
-                run::on_demand::call(|| check_task_line(key, value, &step))
+                run::on_demand::call(|| step.add_task_line(key, self.line_index + 1, value))
                     .map_err(|reason| self.error(reason))?;
-                step.add_task_line(key, self.line_index + 1, value);
                 self.line_index += 1;
                 continue;
             }
             if is_text_over && let Some(value) = line.strip_prefix("demo:") {
-                if !step.is_challenge() || step.has_demo() {
+                if !step.is_challenge() || !step.demo.is_empty() {
                     return Err(
                         self.error("a step can have one “demo:”, after an “until:” that calls survived()")
                     );
                 }
-                step.set_demo(self.parse_actions(value, false)?);
+                step.demo = self.parse_actions(value, false)?;
                 self.line_index += 1;
                 continue;
             }
@@ -406,10 +405,18 @@ impl LessonParser<'_> {
             }
             self.end_paragraph(&mut paragraph, &mut step.prose)?;
             last = order;
-            self.parse_instruction(&mut step, &key, &value)?;
+            if history_step::is_history_instruction(history.is_some(), &key, &value) {
+                run::on_demand::call(|| {
+                    history.get_or_insert_default().add(&mut step, self.line_index + 1, &key, &value)
+                })
+                .map_err(|reason| self.error(reason))?;
+                self.line_index += 1;
+            } else {
+                self.parse_instruction(&mut step, &key, &value)?;
+            }
         }
         self.end_paragraph(&mut paragraph, &mut step.prose)?;
-        self.marks.drain(..).for_each(|mark| step.add_mark(&mark));
+        step.marks = std::mem::take(&mut self.marks);
         let words: usize = step.prose.iter().map(Paragraph::word_count).sum();
         if words > MAX_PROSE_WORDS_PER_STEP {
             return Err(LessonFileError {
@@ -421,17 +428,18 @@ impl LessonParser<'_> {
                 ),
             });
         }
-        if !step.has_history_task()
+        if history.is_none()
             && step.has_task_lines()
             && (step.until.is_none() || step.solution.is_empty() || !step.button.is_empty())
         {
             let reason = "a step with “goal:”, “controls:” or “missed:” needs “do:” and “until:”, and cannot have “button:”";
             return Err(LessonFileError { line: step.line, ..self.error(reason) });
         }
-        if step.has_history_task() {
-            if let Some(reason) = history_step::problem(&step) {
-                return Err(LessonFileError { line: step.line, ..self.error(reason) });
-            }
+        if let Some(history) = history {
+            let task = history
+                .finish(&step)
+                .map_err(|reason| LessonFileError { line: step.line, ..self.error(reason) })?;
+            step.task = StepTask::History(Box::new(task));
         } else if step.has_exercise() {
             let has_control = !step.button.is_empty()
                 || step.hints.iter().any(|hint| !matches!(hint.kind, HintKind::Words(_)));
@@ -454,9 +462,9 @@ impl LessonParser<'_> {
             let line = self.line_index + 1;
             let end = line + self.lines[line..].iter().take_while(|line| !is_section_heading(line)).count();
             let text = self.lines[self.line_index..end].join("\n");
-            Note::parse(line, &text)
+            let note = Note::parse(line, &text)
                 .map_err(|problem| LessonFileError { line: problem.line, ..self.error(problem.reason) })?;
-            step.add_note(line, &text);
+            step.notes.push(note);
             self.line_index = end;
         }
         Ok(())
@@ -578,12 +586,6 @@ impl LessonParser<'_> {
         value: &str,
     ) -> Result<(), LessonFileError> {
         match key {
-            _ if history_step::is_history_instruction(step, key, value) => {
-                run::on_demand::call(|| {
-                    history_step::parse_instruction(step, self.line_index + 1, key, value)
-                })
-                .map_err(|reason| self.error(reason))?;
-            }
             "show" => {
                 let part = |part: &str| match part.split_once('=') {
                     Some(("strip", title)) => {
@@ -610,9 +612,9 @@ impl LessonParser<'_> {
                 (step.play, step.lines.play) = (Some(self.parse_condition(value)?), self.line_index + 1);
             }
             "exercise" if Kind::named(value).is_none() => {
-                step.set_node_exercise(value.parse().map_err(|error: String| self.error(error))?);
+                step.task = StepTask::NodeExercise(value.parse().map_err(|error: String| self.error(error))?);
             }
-            "exercise" => step.set_exercise(value.parse::<Spec>().map_err(|e| self.error(e))?),
+            "exercise" => step.task = StepTask::Exercise(value.parse::<Spec>().map_err(|e| self.error(e))?),
             "meanwhile" => step.meanwhile = value.to_owned(),
             "first" => step.setup = self.parse_actions(value, true)?,
             "button" => step.button = value.to_owned(),
@@ -629,7 +631,7 @@ impl LessonParser<'_> {
                 step.lines.predict = self.line_index;
                 let mut choices = self.parse_choices()?;
                 if self.has_scenes {
-                    self.take_targets(&mut choices, step)?;
+                    self.take_targets(&mut choices, step.lines.predict)?;
                 }
                 step.predict = Some(PredictionQuestion { question: value.to_owned(), choices });
                 return Ok(());
@@ -705,12 +707,7 @@ impl LessonParser<'_> {
                         format!("“{verb}” starts a new run, so it must come at the start of a “first:” line");
                     return Err(self.error(reason));
                 }
-                _ => {
-                    if let StepCommand::Lab(spec) = StepCommand::parse(part).map_err(|e| self.error(e))? {
-                        spec.to_run().map_err(|e| self.error(e))?;
-                    }
-                    StepAction::Command(part.to_owned())
-                }
+                _ => StepAction::parse_command(part).map_err(|reason| self.error(reason))?,
             };
             actions.push(action);
         }
@@ -759,7 +756,7 @@ impl LessonParser<'_> {
                 )));
             }
             let reply = self.parse_paragraph(&reply, line, Passage::Reply(choices.len()))?;
-            choices.push(AnswerChoice { line, text, when, right, reply, see });
+            choices.push(AnswerChoice { line, text, target: None, when, right, reply, see });
             self.line_index += 1;
             skip(self);
         }
@@ -780,25 +777,21 @@ impl LessonParser<'_> {
         }
     }
 
-    /// Moves the targets of the choices that have one from their text to the step.
-    fn take_targets(
-        &self,
-        choices: &mut [AnswerChoice],
-        step: &mut LessonStep,
-    ) -> Result<(), LessonFileError> {
-        for (index, choice) in choices.iter_mut().enumerate() {
+    /// Moves the targets of the choices that have one out of their text. The question is on `line`.
+    fn take_targets(&self, choices: &mut [AnswerChoice], line: usize) -> Result<(), LessonFileError> {
+        for choice in choices.iter_mut() {
             let (text, target) = split_choice_and_target(&choice.text)
                 .map_err(|reason| LessonFileError { line: choice.line, ..self.error(reason) })?;
             if let Some(source) = target {
-                step.add_choice_target(index, source);
+                choice.target = Some(source.to_owned());
                 choice.text = text.to_owned();
             }
         }
 
-        if step.choice_targets().count() == 1 {
+        if choices.iter().filter(|choice| choice.target.is_some()).count() == 1 {
             let reason =
                 "only one choice has a target, which singles it out. Give another choice a target too";
-            return Err(LessonFileError { line: step.lines.predict, ..self.error(reason) });
+            return Err(LessonFileError { line, ..self.error(reason) });
         }
         Ok(())
     }

@@ -303,7 +303,7 @@ impl<'a> LessonStepRenderer<'a> {
             // On a phone, the figure needs the room once the learner is at work, and the goal sums up the text.
             StepPhase::AwaitingLearnerAction => {
                 let is_at_work = self.goal.as_ref().is_some_and(|goal| goal.has_begun);
-                !(is_compact && is_at_work && active_lesson.current_step().goal().is_some())
+                !(is_compact && is_at_work && active_lesson.current_step().goal.is_some())
             }
             // The compact and plain layouts hide instructions that have been carried out, unless the figure has their letters.
             StepPhase::Done => has_marks || !is_compact && !state.is_beginner_mode(),

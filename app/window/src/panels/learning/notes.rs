@@ -18,7 +18,7 @@ use super::prose::{ProseStyle, show_styled_paragraph};
 /// Shows links to the notes that follow the current step or, at the end of the lesson, to all its notes.
 pub(in crate::panels) fn show_links(ui: &mut Ui, open: &ActiveLesson, actions: &mut Vec<Action>) {
     let first = if open.session().is_finished() { 0 } else { open.step_index() };
-    for note in open.lesson().steps[first..=open.step_index()].iter().flat_map(|step| step.notes()) {
+    for note in open.lesson().steps[first..=open.step_index()].iter().flat_map(|step| &step.notes) {
         let link = widgets::wrapped_link(ui, &note.title);
         if link.clicked() {
             request_focus_after_keyboard_press(ui, &link);

@@ -60,7 +60,7 @@ pub(super) fn show_lesson_recap(ui: &mut Ui, lesson: &Lesson, actions: &mut Vec<
         ui.label(theme::accent_text(ui, "Terms you learned"));
         show_lesson_terms(ui, lesson);
     }
-    let has_stage = lesson.steps.last().is_some_and(|step| !step.has_exercise() && !step.has_history_task());
+    let has_stage = lesson.steps.last().is_some_and(|step| step.is_about_run());
     if has_stage && widgets::wrapped_link(ui, "Show the protocol's rules").clicked() {
         actions.push(Action::ShowView(RULES_TAB_ID.to_owned()));
     }

@@ -37,12 +37,12 @@ impl Goal {
     /// Returns `None` unless the learner has to reach the step's goal by acting on the run.
     pub(super) fn of(ui: &Ui, state: &State, lesson: &ActiveLesson) -> Option<Self> {
         let step = lesson.current_step();
-        let has_solution = !step.solution.is_empty() || step.has_history_task();
+        let has_solution = !step.solution.is_empty() || step.history_task().is_some();
         if !step.button.is_empty() || !has_solution || state.is_program_challenge() {
             return None;
         }
 
-        let text = match (step.goal(), step.waiting.as_str()) {
+        let text = match (step.goal.as_deref(), step.waiting.as_str()) {
             (Some(goal), _) => goal.to_owned(),
             (None, "") => step.title.clone(),
             (None, waiting) if lesson.phase() == StepPhase::Done => {
@@ -132,8 +132,9 @@ fn cached_task(ui: &Ui, state: &State, lesson: &ActiveLesson) -> Arc<Task> {
     let moment = playback.shown_moment().at.0;
     let run =
         (state.run_navigation_index(), playback.trace_version(), playback.shown_event_count().0, moment);
-    let inputs =
-        Id::unique((run, playback.run().commands.len(), lesson.step_index(), &lesson.current_step().show));
+    // A lesson file that is loaded again has new steps, at other addresses.
+    let step = std::ptr::from_ref(lesson.current_step());
+    let inputs = Id::unique((run, playback.run().commands.len(), step));
 
     let id = Id::unique("lesson task");
     match ui.data(|data| data.get_temp::<(Id, Arc<Task>)>(id)) {

@@ -132,7 +132,7 @@ impl App {
         let is_making_moves = self.state.lesson.as_ref().is_some_and(|open| {
             open.phase() == lessons::StepPhase::AwaitingLearnerAction
                 && self.state.playback.is_taking_moves()
-                && open.current_step().goal().is_some()
+                && open.current_step().goal.is_some()
                 && !open.session().is_run_unchanged_this_step(&self.state.playback)
         });
         let usual = if is_making_moves { MOVES_GOAL_HEIGHT_FRACTION * available_height } else { usual };
