@@ -13,8 +13,7 @@ mod with_recorded_hashes {
     conformance::tests!(super::lab::LAB, records = "guide/records");
 }
 
-/// A lab that gained a pothole as `.github/CONTRIBUTING.md` describes.
-mod with_more_potholes {
+mod with_two_potholes_and_a_card {
     conformance::tests!(super::extended::LAB);
 }
 

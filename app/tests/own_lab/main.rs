@@ -51,7 +51,7 @@ fn main() -> ExitCode {
         ("own_lab::commands_of_the_guide", commands_of_the_guide),
         ("own_lab::links_and_run_files", links_and_run_files),
         ("own_lab::lessons_and_grading", lessons_and_grading),
-        ("own_lab::added_pothole", added_pothole),
+        ("own_lab::second_pothole", second_pothole),
         ("own_lab::pictures", pictures),
         ("own_lab::bad_ids", bad_ids),
         ("own_lab::window", window),
@@ -153,8 +153,8 @@ fn lessons_and_grading(folder: &Path) {
     run(folder, &["grade", "--assignment", "homework.md", "answer.txt"], 0);
 }
 
-/// A pothole that is declared with `#[more(…)]` is found, blamed and shared like any other.
-fn added_pothole(folder: &Path) {
+/// The second of a lab's potholes is found, blamed with its rule, and shared.
+fn second_pothole(folder: &Path) {
     let story = search(folder, &["extended", "--set", "read_from_backup=on", "--save", "added.txt"]);
     assert!(story.contains("Read from the backup") && story.contains("The backup may lag"), "{story}");
     let saved = run::Run::parse(&std::fs::read_to_string(folder.join("added.txt")).unwrap(), LABS).unwrap();
@@ -277,7 +277,7 @@ fn window(_: &Path) {
     window.get_by_role_and_label(Role::Link, "Break it for me");
     assert!(window.query_by_label_contains("Show the code").is_none());
 
-    // A pothole that is declared with `#[more(…)]` has a switch too.
+    // Each pothole has a switch.
     let state = window.state_mut().state_mut();
     *state = State::new(run::Playback::new(run::Run::new(&extended::LAB)), state.saved.clone());
     state.apply_action(Action::ShowTab(SidePanelTab::Settings));

@@ -237,7 +237,7 @@ impl LabTextSample {
                 self.add_command(lab, &command);
             }
         }
-        let commands = trace.timeline.marks.iter().filter_map(|mark| mark.command());
+        let commands = trace.timeline.marks.iter().filter_map(|mark| mark.command.as_ref());
         commands.for_each(|command| self.add_command(lab, &command));
     }
 

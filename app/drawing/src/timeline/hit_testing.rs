@@ -2,6 +2,7 @@
 
 use actions::{Action, Selection};
 use eframe::egui::{self, Pos2, Rect, Role, Sense, Ui, WidgetInfo};
+use sim::Command;
 use sim::command::moves::ModeCommand;
 use sim::kit::capitalized;
 use sim::names::DisplayNames;
@@ -155,12 +156,13 @@ fn find_operation(timeline: &TimelineData, id: OperationId) -> Option<&Operation
 fn command_heading(names: DisplayNames, timeline: &TimelineData, executed: &ExecutedCommand) -> String {
     let earlier = timeline.marks.iter().take_while(|mark| mark.event < executed.event);
     let switch =
-        earlier.filter(|mark| &*mark.word == sim::command::moves::KEYWORD && !mark.nothing_to_do).last();
+        earlier.filter(|mark| matches!(mark.command, Some(Command::Moves(_))) && !mark.nothing_to_do).last();
     let is_move = switch
-        .and_then(|mark| ModeCommand::of(&mark.command()?))
+        .and_then(|mark| ModeCommand::of(mark.command.as_ref()?))
         .is_some_and(|last| last != ModeCommand::Off);
 
-    let clause = executed.command().map(|command| run::moves::describe_command(names, &command, is_move));
+    let clause =
+        executed.command.as_ref().map(|command| run::moves::describe_command(names, &command, is_move));
     capitalized(&clause.unwrap_or_else(|| executed.describe(names)))
 }
 

@@ -467,7 +467,7 @@ impl<'a> TimelinePainter<'a> {
             let has_room = (shown.len() as f32) < self.room.width() / MIN_WIDTH_PER_FLAG_WITH_TARGET;
             let label = |mark: &ExecutedCommand| {
                 let word = self.lab_display_names.command_display_name(&mark.word);
-                match mark.command().filter(|_| has_room) {
+                match mark.command.as_ref().filter(|_| has_room) {
                     Some(Command::Set { .. }) if mark.nothing_to_do => "setting unchanged".to_owned(),
                     Some(_) if mark.nothing_to_do => format!("{word} had no effect"),
                     Some(command) if let Some(target) = flag_target(&command) => {

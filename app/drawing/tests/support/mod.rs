@@ -162,6 +162,7 @@ impl Scribe {
         self.story.marks.push(ExecutedCommand {
             at: Time::millis(ms),
             event: EventId(1),
+            command: sim::command::parse_command(text).ok(),
             word: word.into(),
             text: text.into(),
             nothing_to_do: false,

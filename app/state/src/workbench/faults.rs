@@ -203,7 +203,7 @@ impl crate::State {
                 false
             }
             Command::Heal(_) => faults.next().is_some(),
-            Command::LabCommand { .. } => self.playback.validate_command(command).is_ok(),
+            Command::LabCommand { .. } | Command::Moves(_) => self.playback.validate_command(command).is_ok(),
             _ => !self.is_forbidden_by_puzzle(command),
         }
     }

@@ -45,7 +45,7 @@ impl ThingToTry {
 fn has_done_alike(playback: &Playback, command: &Command) -> bool {
     let marks = playback.timeline().marks.iter();
     let effective = marks.filter(|mark| mark.event < playback.shown_event_count() && !mark.nothing_to_do);
-    let mut done = effective.filter_map(|mark| Some((mark.event, mark.command()?)));
+    let mut done = effective.filter_map(|mark| Some((mark.event, mark.command.as_ref()?)));
 
     let Command::Set { parameter, .. } = command else {
         return !command.is_fault()

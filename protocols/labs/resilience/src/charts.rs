@@ -41,12 +41,13 @@ impl<'a> ChartTimeWindow<'a> {
         let commands =
             past.trace().timeline.marks.iter().take_while(|mark| mark.event < past.next_event_id());
         let mut periods: Vec<(Time, Time, ActorId)> = Vec::new();
-        for mark in commands.filter(|mark| matches!(&*mark.word, "slow" | "heal")) {
-            let (nodes, slowed_until) = match mark.command() {
-                Some(Command::Slow { who, factor, span, .. }) => {
-                    (vec![who], (factor > 1).then(|| span.map_or(past.now(), |span| mark.at + span)))
-                }
-                Some(Command::Heal(nodes)) => (nodes, None),
+        for mark in commands {
+            let (nodes, slowed_until) = match mark.command.as_ref() {
+                Some(Command::Slow { who, factor, span, .. }) => (
+                    std::slice::from_ref(who),
+                    (*factor > 1).then(|| span.map_or(past.now(), |span| mark.at + span)),
+                ),
+                Some(Command::Heal(nodes)) => (&nodes[..], None),
                 _ => continue,
             };
 

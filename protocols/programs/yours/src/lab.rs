@@ -66,16 +66,13 @@ pub(super) fn setting_warnings(settings: &Settings) -> Vec<String> {
     );
     let unchecked = Requirement::BOTH.iter().filter_map(|requirement| requirement.warning(settings));
     let drawing = settings.program.get().ok().and_then(|program| program.drawing.as_ref()?.warning());
-    let unused =
-        (settings.more().time_limit > Span::ZERO && settings.program.external.is_none()).then(|| {
-            "time_limit has no effect, because it applies only to a program that you run with --bin."
-                .to_owned()
-        });
-    let unconnected =
-        (settings.more().transport == Transport::Tcp && !settings.has_connections()).then(|| {
-            "transport=tcp has no effect, because it applies only to a program that you run with --bin."
-                .to_owned()
-        });
+    let unused = (settings.time_limit > Span::ZERO && settings.program.external.is_none()).then(|| {
+        "time_limit has no effect, because it applies only to a program that you run with --bin.".to_owned()
+    });
+    let unconnected = (settings.transport == Transport::Tcp && !settings.has_connections()).then(|| {
+        "transport=tcp has no effect, because it applies only to a program that you run with --bin."
+            .to_owned()
+    });
     let printed = settings.program.get().is_ok_and(|program| program.prints_messages).then(|| {
         "This program seems to print its messages as JSON, as a Maelstrom node does. In this lab, printed text is only logged. \
          Call send() or reply(), or run the file as an external program with --bin."
@@ -107,7 +104,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         WorkloadKind::UniqueIds => &[Invariant::UniqueIds],
         PnCounter | GCounter => &[CounterMatchesAdditions, NoFabricatedValues],
         Kafka => &[OneMessagePerOffset, NoSkippedMessages, NoLostWrites, NoFabricatedValues],
-        TxnListAppend | TxnRwRegister if settings.more().replicate_writes => &[NoLostWrites],
+        TxnListAppend | TxnRwRegister if settings.replicate_writes => &[NoLostWrites],
         Echo | LinKv | TxnListAppend | TxnRwRegister => &[],
         Lock => &[MutualExclusion],
         Election => &[OneLeaderPerTerm],
@@ -133,16 +130,17 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     if consistency == Some("read-uncommitted") {
         claims.push(GuaranteeClaim::always(NoFabricatedValues.name(), &faults));
     }
-    if settings.more().election_safety && settings.workload != Election {
+    if settings.election_safety && settings.workload != Election {
         claims.push(GuaranteeClaim::always(OneLeaderPerTerm.name(), &faults));
     }
     let required = Requirement::BOTH
         .into_iter()
         .filter(|requirement| requirement.applies(settings) || requirement.doubt(settings).is_some());
-    claims.extend(required.map(|requirement| GuaranteeClaim::always(requirement.name(), &faults)));
+    claims
+        .extend(required.map(|requirement| GuaranteeClaim::always(requirement.invariant().name(), &faults)));
     if settings.program.external.is_some() || settings.program.get().is_ok_and(super::Program::has_invariants)
     {
-        claims.push(GuaranteeClaim::always(Requirement::OwnInvariants.name(), &faults));
+        claims.push(GuaranteeClaim::always(Invariant::OwnInvariants.name(), &faults));
     }
     if must_serve {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &faults));

@@ -64,7 +64,7 @@ use sim::protocol::ActorCounts;
 // `#[sim::protocol]` finds these modules by name.
 use actors::client;
 pub use actors::storage::{Storage, WriteRecord};
-use checks::{monitor, scan};
+use checks::{invariants, monitor, scan};
 use display::{measure, names, view, whiteboard};
 
 /// The protocol whose nodes run the learner's program.
@@ -105,7 +105,6 @@ pub enum Timer {
 #[sim::protocol(
     standard_layout,
     without(arrangement, figures),
-    invariants = checks::requirements::Requirement,
     verbs = actors::client::USER_COMMANDS,
     code_words = languages::host_api::API_REFERENCE,
     roles = ["leader"],
@@ -139,11 +138,8 @@ impl Protocol for UserProgramProtocol {
         if let Some(algorithm) = algorithms::Algorithm::of(parameters) {
             return Some(algorithm.files().program);
         }
-        Some(
-            checks::requirements::MoreSettings::read(parameters)
-                .language
-                .source(Settings::read(parameters).workload),
-        )
+        let settings = Settings::read(parameters);
+        Some(settings.language.source(settings.workload))
     }
 
     fn read_code(text: &str) -> Result<(), ProgramError> {
@@ -155,7 +151,7 @@ impl Protocol for UserProgramProtocol {
     }
 
     fn population(settings: &Settings) -> ActorCounts {
-        let services = settings.services.len() as u16;
+        let services = settings.used_services.len() as u16;
         ActorCounts { nodes: settings.nodes, spares: 0, clients: settings.total_clients() + services }
     }
 
@@ -266,7 +262,8 @@ impl Protocol for UserProgramProtocol {
     }
 
     fn load_limits(_: &Settings) -> sim::lab::search_support::LoadLimits {
-        let requirements = checks::requirements::Requirement::BOTH.map(|it| it.name());
+        let requirements =
+            checks::requirements::Requirement::BOTH.map(|requirement| requirement.invariant().name());
         let served = checks::invariants::Invariant::RequestsServedAfterHealing.name();
         sim::lab::search_support::LoadLimits {
             max_clients: None,

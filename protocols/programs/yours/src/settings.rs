@@ -2,9 +2,8 @@
 
 use super::algorithms::Configured;
 use super::checks::invariants::Invariant;
-use super::checks::requirements::MoreSettings;
-use super::external::ExternalProgram;
 use super::external::connections::Transport;
+use super::external::{Build, ExternalProgram};
 use super::languages::program::Program;
 use super::languages::python::PythonProgram;
 use super::programs::{BuiltInLanguage, PYTHON_BUG_EDITS};
@@ -58,7 +57,6 @@ pub enum ConsistencyModel {
 }
 
 #[derive(Clone, Debug, sim::Settings)]
-#[more(MoreSettings)]
 pub struct Settings {
     /// The requests that clients send and the guarantees that are checked. `echo` repeats a string, `unique-ids` generates IDs,
     /// `broadcast` and `g-set` replicate a set, `g-counter` and `pn-counter` replicate a counter (only `pn-counter` can
@@ -107,13 +105,68 @@ pub struct Settings {
     #[switch(on)]
     #[once(&[(3, ParameterValue::Switch(false))])]
     pub read_all_nodes: bool,
+    /// In the `kafka` workload, makes each client list the committed offsets after it has committed some, so that they are checked.
+    #[switch(on)]
+    #[once(&[(4, ParameterValue::Switch(false))])]
+    pub list_commits: bool,
+    /// Lets the program use Maelstrom's services, such as `lin-kv`. Turn this off if the task is to build such a service.
+    #[switch(on)]
+    pub services: bool,
+    /// Requires your program to keep serving requests while a connected majority of the nodes is up. The `election` workload
+    /// always requires this.
+    #[switch(off)]
+    pub majority_progress: bool,
+    /// Requires that every write that your program acknowledges can still be read after any one node is lost for good.
+    #[switch(off)]
+    pub survive_node_loss: bool,
+    /// The language of the built-in program. Your own program can be in either language.
+    #[choice]
+    pub language: BuiltInLanguage,
+    /// Tests an external program as Maelstrom does. Clients send for this long, stay quiet for `convergence_time`, and then make
+    /// final reads. With 0, they never stop.
+    #[span(0s, 0s..=36000s)]
+    pub time_limit: Span,
+    /// With `time_limit`, the number of keys or logs in use at a time. 0 selects the workload's default.
+    #[count(0, 0..=100_000, "keys")]
+    pub key_count: u32,
+    /// With `time_limit`, the maximum number of operations in a transaction. 0 selects the workload's default.
+    #[count(0, 0..=1_000, "operations")]
+    pub max_txn_length: u32,
+    /// With `time_limit`, roughly how often a key is written before a new key replaces it. 0 selects the workload's default.
+    #[count(0, 0..=1_000_000, "writes")]
+    pub max_writes_per_key: u32,
+    /// With `time_limit`, gives latencies an exponential distribution with the same minimum and mean, so that a few are very long.
+    #[switch(off)]
+    pub exponential_latency: bool,
+    /// Selects one of many variations on the workload, with other keys, other proportions of reads and writes, or other shapes of
+    /// request. Searches try them. 0 is the usual workload.
+    #[count(0, 0..=999, "")]
+    pub request_mix: u32,
+    /// Makes a lesson or an assignment test the program on clusters of three to five nodes, as well as with the chosen number.
+    #[switch(off)]
+    pub vary_nodes: bool,
+    /// How an external program's nodes exchange messages. With `tcp`, messages arrive once and in order, and are lost only when a
+    /// partition or a restart breaks the connection. The receiver then gets `reconnected` before the sender's next message.
+    #[choice]
+    pub transport: Transport,
+    /// Which build of an external program a recording plays. With --bin and --save, `fixed` adds that program to the recording.
+    #[choice]
+    pub build: Build,
+    /// In the transaction workloads, requires a written key to have a value at every node within `convergence_time`. Weak
+    /// isolation levels do not.
+    #[switch(off)]
+    pub replicate_writes: bool,
+    /// Requires that no two nodes ever have the `role` "leader" with the same `term`. Tests then catch a faulty election before it
+    /// has harmed a client.
+    #[switch(off)]
+    pub election_safety: bool,
     #[potholes]
     pub potholes: Potholes,
     #[derived]
     pub program: ParsedProgram,
     /// The services that the program uses.
     #[derived]
-    pub services: Vec<&'static str>,
+    pub used_services: Vec<&'static str>,
 }
 
 /// The deliberate bugs that can be switched on in the built-in example programs, which the nodes run if the learner supplies
@@ -161,8 +214,6 @@ pub struct ParsedProgram {
     files: Option<sim::ProgramSource>,
     /// Whether the learner supplied the program.
     is_own: bool,
-    /// Kept here because [`Settings`] has no private fields.
-    more_settings: MoreSettings,
     algorithm: Option<Arc<Configured>>,
     groups: Arc<Groups>,
 }
@@ -256,19 +307,20 @@ impl Settings {
             return settings;
         }
         let mut settings = Self::read(parameters);
-        let more = MoreSettings::read(parameters);
-        (settings.program.is_own, settings.program.more_settings) = (parameters.code().is_some(), more);
+        settings.program.is_own = parameters.code().is_some();
         if let Some(external) = parameters.code().and_then(ExternalProgram::from_source) {
-            settings.program.external = Some(external.built_as(more.build));
+            settings.program.external = Some(external.built_as(settings.build));
             // An executable does not show which services it uses.
-            settings.services.extend(workload::MaelstromService::NAMES.iter().filter(|_| more.services));
+            settings
+                .used_services
+                .extend(workload::MaelstromService::NAMES.iter().filter(|_| settings.services));
             return settings;
         }
         settings.program.files = parameters.code().filter(|code| files::has_headers(code.text())).cloned();
         let parsed = parameters.code().map(|code| code.parse_cached(Program::parse));
         settings.program.parse_result = Some(parsed.unwrap_or_else(|| settings.built_in_program()));
-        let code = parameters.code().filter(|_| more.services);
-        settings.services =
+        let code = parameters.code().filter(|_| settings.services);
+        settings.used_services =
             code.map(|code| services_named_in(code.text(), settings.program.get().ok())).unwrap_or_default();
         settings.program.groups = Arc::new(super::actors::groups::in_force(&settings));
         settings
@@ -284,13 +336,9 @@ impl Settings {
         self.program.algorithm.as_deref()
     }
 
-    pub(crate) fn more(&self) -> &MoreSettings {
-        &self.program.more_settings
-    }
-
     /// Whether the nodes run an external program over connections like TCP.
     pub(crate) fn has_connections(&self) -> bool {
-        self.program.external.is_some() && self.more().transport == Transport::Tcp
+        self.program.external.is_some() && self.transport == Transport::Tcp
     }
 
     /// Whether the nodes run the learner's program instead of the built-in one.
@@ -309,7 +357,7 @@ impl Settings {
     /// The actor ID and name of each Maelstrom service, such as `lin-kv`, that the program uses.
     pub(crate) fn service_actors(&self) -> impl Iterator<Item = (ActorId, &'static str)> {
         let actors = (self.total_clients() + 1..).map(ActorId::client);
-        self.services.iter().zip(actors).map(|(name, actor)| (actor, *name))
+        self.used_services.iter().zip(actors).map(|(name, actor)| (actor, *name))
     }
 
     /// Whether `actor` is a client that sends the workload's requests. Services such as `lin-kv` also have client IDs, but do not
@@ -335,7 +383,7 @@ impl Settings {
         static PARSED_PROGRAMS: [Slot; SLOTS] = [const { OnceLock::new() }; SLOTS];
         let enabled = BUG_INJECTION_EDITS.map(|(is_enabled, ..)| usize::from(is_enabled(&self.potholes)));
         let pothole_bits: usize = enabled.iter().enumerate().map(|(index, bit)| bit << index).sum();
-        let language = self.more().language;
+        let language = self.language;
         let (source, index) = (
             language.source(self.workload),
             self.workload as usize * BuiltInLanguage::WORDS.len() + language as usize,

@@ -104,12 +104,16 @@ fn triggering_command(trace: &Trace, event: EventId, record: EventRecord) -> Opt
 /// executed commands, `trace.story.marks`. The check rules out a timer that merely expired at the same instant as a command aimed
 /// at another actor.
 fn is_fire_command_for_actor(trace: &Trace, mark_index: u32, actor: Option<ActorId>) -> bool {
-    let Some(mark) = trace.timeline.marks.get(mark_index as usize).filter(|mark| &*mark.word == "fire")
+    let Some(mark) = trace
+        .timeline
+        .marks
+        .get(mark_index as usize)
+        .filter(|mark| matches!(mark.command, Some(Command::Fire { .. })))
     else {
         return false;
     };
-    match mark.command() {
-        Some(Command::Fire { who: ActorSelector::Actor(whose), .. }) => actor == Some(whose),
+    match mark.command.as_ref() {
+        Some(Command::Fire { who: ActorSelector::Actor(whose), .. }) => actor == Some(*whose),
         Some(Command::Fire { .. }) => true,
         _ => false,
     }

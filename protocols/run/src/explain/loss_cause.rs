@@ -181,14 +181,12 @@ mod tests {
     use sim::trace::timeline_data::RoleCategory;
 
     fn marks(texts: &[&str]) -> Vec<ExecutedCommand> {
-        let mark = |(at, text): (u64, &&str)| ExecutedCommand {
-            at: Time::millis(100 * at),
-            event: EventId(10 * at),
-            word: text.split(' ').next().unwrap().into(),
-            text: (*text).into(),
-            nothing_to_do: false,
-            why: Default::default(),
-            by_chaos: false,
+        let mark = |(at, text): (u64, &&str)| {
+            ExecutedCommand::new(
+                Time::millis(100 * at),
+                EventId(10 * at),
+                sim::command::parse_command(text).unwrap(),
+            )
         };
         (0..).zip(texts).map(mark).collect()
     }

@@ -158,7 +158,7 @@ pub(crate) fn played_moves(trace: &Trace, names: DisplayNames, event_count: Even
         &trace.timeline.marks[..trace.timeline.marks.partition_point(|mark| mark.event < event_count)];
     let entry = marks.iter().rposition(|mark| sim::command::moves::record(trace, mark.event).is_none());
     let played = marks[entry.map_or(0, |index| index + 1)..].iter().filter_map(|mark| {
-        let command = mark.command()?;
+        let command = mark.command.as_ref()?;
         let mut sentence = wording::describe(names, &command).1;
         let arrow = sim::command::moves::record(trace, mark.event)
             .and_then(|record| trace.timeline.arrow(record.message?));

@@ -33,7 +33,7 @@ impl MoveKind {
             Command::LabCommand { who: ActorSelector::Actor(actor), .. } if actor.is_client() => {
                 Self::Request
             }
-            _ if matches!(ModeCommand::of(command), Some(ModeCommand::Sync(_))) => Self::Sync,
+            Command::Moves(ModeCommand::Sync(_)) => Self::Sync,
             _ => Self::Other,
         }
     }
@@ -57,7 +57,7 @@ pub(super) fn describe(names: DisplayNames, command: &Command) -> (String, Strin
             let title = timer_title(names, kind, number);
             (format!("Fire {title}"), format!("Fire {who}'s {title}"))
         }
-        _ if let Some(ModeCommand::Sync(node)) = ModeCommand::of(command) => {
+        Command::Moves(ModeCommand::Sync(node)) => {
             ("Finish sync".to_owned(), format!("Finish {node}'s disk sync"))
         }
         _ => (names.format_with_aliases(command), as_sentence(&names.describe_command(command))),
@@ -78,7 +78,7 @@ pub fn describe_command(names: DisplayNames, command: &Command, is_move: bool) -
 
 /// Like [`describe_command`], for a command in `trace`.
 pub fn describe_executed(trace: &Trace, mark: &ExecutedCommand) -> String {
-    match sim::command::moves::record(trace, mark.event).and_then(|_| mark.command()) {
+    match sim::command::moves::record(trace, mark.event).and_then(|_| mark.command.as_ref()) {
         Some(command) => describe_command(trace.names(), &command, true),
         None => mark.describe(trace.names()),
     }

@@ -131,9 +131,8 @@ impl BoardSpec {
             Command::Fire { who, timer } => shows(who) && admits(&self.timers, split_timer(timer).0),
             Command::Resume(who) => return shows(who) && self.offers("restart"),
             // Syncs wait only if the author has asked for that, and then nothing works without them.
-            Command::LabCommand { .. } => {
-                return matches!(ModeCommand::of(command), Some(ModeCommand::Sync(_)));
-            }
+            Command::Moves(command) => return matches!(command, ModeCommand::Sync(_)),
+            Command::LabCommand { .. } => return false,
             Command::Crash { who, .. } | Command::Restart(who) => shows(who),
             _ => false,
         };

@@ -358,7 +358,7 @@ impl<'a> Fault<'a> {
                 ),
                 (
                     is_hit && at == start
-                        || matches!(command, Command::LabCommand { .. })
+                        || matches!(command, Command::LabCommand { .. } | Command::Moves(_))
                             && (start..=start + REACH).contains(&at),
                     3,
                 ),

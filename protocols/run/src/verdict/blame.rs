@@ -174,9 +174,9 @@ fn attribute_among(
     let unassumed = || {
         let is_unenforced =
             run.parameters.get("assumptions") == Some(sim::lab::parameter::ParameterValue::Switch(false));
-        let (_, mark) = commands
-            .iter()
-            .find(|(command, _)| !matches!(command, Command::LabCommand { .. } | Command::Set { .. }))?;
+        let (_, mark) = commands.iter().find(|(command, _)| {
+            !matches!(command, Command::LabCommand { .. } | Command::Moves(_) | Command::Set { .. })
+        })?;
         is_unenforced.then(|| ViolationCause::Outside {
             command: mark.text.clone(),
             event: mark.event,
@@ -254,7 +254,10 @@ pub(crate) fn commands_that_took_effect(
     let lateness = |mark: &ExecutedCommand| moves::record(trace, mark.event)?.lateness;
     let marks = trace.timeline.marks.iter().filter(|mark| mark.event < event_count);
     let marks = marks.filter(|mark| !mark.nothing_to_do || lateness(mark).is_some());
-    let marks = marks.filter(|mark| &*mark.word != "drop" || !is_part_of_crash(trace, mark));
+    let marks = marks.filter(|mark| {
+        !matches!(mark.command, Some(Command::Drop(_) | Command::DropNext { .. }))
+            || !is_part_of_crash(trace, mark)
+    });
     let mut commands = Vec::new();
     for (command, mark) in
         sim::environment::sites::expand_sites_in_recorded_commands(&trace.timeline.sites, marks)
@@ -311,7 +314,7 @@ fn is_part_of_crash(trace: &Trace, mark: &ExecutedCommand) -> bool {
     let Some(&first) = arrows.peek().filter(|arrow| arrow.sent == mark.at) else { return false };
     let crashes_sender = |other: &ExecutedCommand| {
         !other.nothing_to_do
-            && matches!(other.command(), Some(Command::Crash { who: ActorSelector::Actor(who), .. }) if who == first.from)
+            && matches!(other.command.as_ref(), Some(Command::Crash { who: ActorSelector::Actor(who), .. }) if *who == first.from)
     };
     let later =
         &trace.timeline.marks[trace.timeline.marks.partition_point(|other| other.event <= mark.event)..];
@@ -407,8 +410,12 @@ pub(crate) fn injected_bugs_enabled_up_to(
     trace: &Trace,
     event: EventId,
 ) -> Vec<&'static sim::lab::Pothole> {
-    let marks = trace.timeline.marks.iter().filter(|mark| mark.event <= event && &*mark.word == "set");
-    let set: Vec<Command> = marks.filter_map(ExecutedCommand::command).collect();
+    let marks = trace
+        .timeline
+        .marks
+        .iter()
+        .filter(|mark| mark.event <= event && matches!(mark.command, Some(Command::Set { .. })));
+    let set: Vec<&Command> = marks.filter_map(|mark| mark.command.as_ref()).collect();
     // For each `set` command on this pothole, whether it enabled the pothole.
     let times_set = |id: &str| {
         let on = |value: &str| {
@@ -523,6 +530,6 @@ pub(crate) fn is_command_tolerated(
         | Command::Reseed(_)
         | Command::Heal(_)
         | Command::Site { .. }
-        | Command::LabCommand { .. } => true,
+        | Command::LabCommand { .. } | Command::Moves(_) => true,
     }
 }

@@ -28,7 +28,11 @@ pub(crate) fn first_liveness_violation(
             terms.map(|term| term.claimed_by_lab).find(|earlier| earlier.guarantee == claim.guarantee)?;
         (earlier.within < claim.within).then(|| first_stall_that_counts(run, trace, &earlier, mark.at))?
     };
-    let mut changes = trace.timeline.marks.iter().filter(|mark| &*mark.word == "set" && mark.at <= now);
+    let mut changes = trace
+        .timeline
+        .marks
+        .iter()
+        .filter(|mark| matches!(mark.command, Some(Command::Set { .. })) && mark.at <= now);
     changes.find_map(before_change).or_else(|| first_stall_that_counts(run, trace, claim, now))
 }
 
@@ -101,8 +105,7 @@ fn first_stall(
 fn exempt_requests(run: &Run, trace: &Trace) -> BTreeMap<OperationId, String> {
     let mut queues: BTreeMap<ActorId, VecDeque<(EventId, Option<String>)>> = BTreeMap::new();
     for mark in trace.timeline.marks.iter().filter(|mark| !mark.nothing_to_do && mark.is_client_request()) {
-        if let Some(command @ Command::LabCommand { who: ActorSelector::Actor(client), .. }) = &mark.command()
-        {
+        if let Some(command @ Command::LabCommand { who: ActorSelector::Actor(client), .. }) = &mark.command {
             queues.entry(*client).or_default().push_back((mark.event, exemption(run, *client, command)));
         }
     }
@@ -151,10 +154,10 @@ fn without_move_mode(trace: &Trace, mut periods: Vec<(Time, Time)>) -> Vec<(Time
         .timeline
         .marks
         .iter()
-        .filter(|mark| &*mark.word == sim::command::moves::KEYWORD && !mark.nothing_to_do);
+        .filter(|mark| matches!(mark.command, Some(Command::Moves(_))) && !mark.nothing_to_do);
     let mut sessions: Vec<(Time, Time)> = Vec::new();
     for mark in switches {
-        match (mark.command().as_ref().and_then(ModeCommand::of), sessions.last_mut()) {
+        match (mark.command.as_ref().and_then(ModeCommand::of), sessions.last_mut()) {
             (Some(ModeCommand::Off), Some((_, end))) => *end = mark.at,
             (Some(ModeCommand::On { .. }), _) if sim::command::moves::record(trace, mark.event).is_none() => {
                 sessions.push((mark.at, Time::MAX));
@@ -176,7 +179,7 @@ pub(crate) fn are_all_faults_healed(trace: &Trace, event_count: EventId) -> bool
     let marks = &trace.timeline.marks;
     let upto = marks.partition_point(|mark| mark.event < event_count);
     let breaks = |mark: &&ExecutedCommand| {
-        &*mark.word != "set"
+        !matches!(mark.command, Some(Command::Set { .. }))
             && matches!(
                 command_health_effect(trace, mark, false, 0),
                 CommandEffectOnClusterHealth::InjectsFault
@@ -269,7 +272,7 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
 /// duration is the command's last argument, such as `2s` in `surge c1 16x 2s`. Returns `None` for any other command, or if
 /// `claim` does not tolerate the fault.
 fn self_healing_fault_end_time(executed: &ExecutedCommand, claim: &GuaranteeClaim) -> Option<Time> {
-    let Some(Command::LabCommand { verb, words, .. }) = executed.command() else { return None };
+    let Some(Command::LabCommand { verb, words, .. }) = executed.command.as_ref() else { return None };
     let of_chaos = |fault: &FaultClass| match fault {
         FaultClass::Verb(text) => text.split(' ').next() == Some(&*verb),
         _ => false,
@@ -299,22 +302,22 @@ fn command_health_effect(
     if as_move.is_some_and(|record| record.lateness.is_some()) {
         return CommandEffectOnClusterHealth::InjectsFault;
     }
-    if executed.nothing_to_do && &*executed.word != "heal" {
+    if executed.nothing_to_do && !matches!(executed.command, Some(Command::Heal(_))) {
         return CommandEffectOnClusterHealth::NeitherHarmsNorHeals;
     }
-    match executed.command() {
+    match executed.command.as_ref() {
         Some(Command::Fire { .. }) if as_move.is_some() => CommandEffectOnClusterHealth::NeitherHarmsNorHeals,
         Some(Command::Heal(who)) if who.is_empty() || (allows_partial_heal && who.len() * 2 > node_count) => {
-            CommandEffectOnClusterHealth::HealsNodes(who)
+            CommandEffectOnClusterHealth::HealsNodes(who.clone())
         }
-        Some(Command::Byzantine { how, .. }) if &*how == "off" => {
+        Some(Command::Byzantine { how, .. }) if &**how == "off" => {
             CommandEffectOnClusterHealth::NeitherHarmsNorHeals
         }
         // A site may hold more Byzantine nodes than the lab tolerates.
         Some(Command::Byzantine { who: ActorSelector::Site(_), .. }) => {
             CommandEffectOnClusterHealth::InjectsFault
         }
-        Some(Command::Byzantine { who, .. }) => CommandEffectOnClusterHealth::MakesByzantine(who),
+        Some(Command::Byzantine { who, .. }) => CommandEffectOnClusterHealth::MakesByzantine(who.clone()),
         Some(
             Command::Heal(_)
             | Command::Reconnect(_)
@@ -335,7 +338,9 @@ fn command_health_effect(
         Some(Command::LabCommand { who: ActorSelector::Actor(who), .. }) if who.is_client() => {
             CommandEffectOnClusterHealth::NeitherHarmsNorHeals
         }
-        Some(Command::LabCommand { .. }) => CommandEffectOnClusterHealth::RestartsLivenessDeadline,
+        Some(Command::LabCommand { .. } | Command::Moves(_)) => {
+            CommandEffectOnClusterHealth::RestartsLivenessDeadline
+        }
         _ => CommandEffectOnClusterHealth::InjectsFault,
     }
 }
@@ -436,15 +441,8 @@ mod tests {
     use super::*;
 
     fn mark(at: u64, text: &str) -> ExecutedCommand {
-        ExecutedCommand {
-            at: Time::millis(at),
-            event: EventId(0),
-            word: text.split(' ').next().unwrap_or_default().into(),
-            text: text.into(),
-            nothing_to_do: false,
-            why: Default::default(),
-            by_chaos: true,
-        }
+        let command = sim::command::parse_command(text).unwrap();
+        ExecutedCommand { by_chaos: true, ..ExecutedCommand::new(Time::millis(at), EventId(0), command) }
     }
 
     /// Returns the healthy periods of a nine-second run with these commands, in milliseconds.

@@ -85,9 +85,11 @@ pub(crate) fn settings_after_each_change(
 ) -> impl Iterator<Item = Parameters> {
     let mut parameters = initial.clone();
     let marks =
-        trace.timeline.marks.iter().filter(move |mark| mark.event < event_count && &*mark.word == "set");
+        trace.timeline.marks.iter().filter(move |mark| {
+            mark.event < event_count && matches!(mark.command, Some(Command::Set { .. }))
+        });
     marks.filter_map(move |mark| {
-        let Command::Set { parameter, value } = mark.command()? else { return None };
+        let Command::Set { parameter, value } = mark.command.as_ref()? else { return None };
         parameters.set(&parameter, &value).ok().map(|_| parameters.clone())
     })
 }

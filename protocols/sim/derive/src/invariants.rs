@@ -5,9 +5,7 @@
 //! `#[sometimes("a client gives up", when = Fact::GaveUp { .. })]`.
 //! The monitor then calls the generated `report_coverage` for every fact.
 
-use crate::syntax_helpers::{
-    attribute_args, attribute_tokens, concat_lists, enum_variants, find_attribute, required_doc,
-};
+use crate::syntax_helpers::{attribute_tokens, enum_variants, find_attribute, required_doc};
 use proc_macro2::TokenStream;
 use quote::quote;
 use syn::parse::{Parse, ParseStream, Parser};
@@ -85,25 +83,14 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
         goals.extend(goal_fact_pattern.map(|pattern| (ident.clone(), pattern)));
     }
     let report_coverage = generate_report_coverage_method(&goals);
-    let earlier = attribute_args(&input.attrs, "continues");
-    let list = |name: TokenStream, item: TokenStream, own: Vec<TokenStream>| match &earlier {
-        Some(earlier) if own.is_empty() => quote!(<#earlier>::#name),
-        Some(earlier) => concat_lists(item, quote!(<#earlier>::#name), quote!(&[#(#own),*])),
-        None => quote!(&[#(#own),*]),
-    };
-    let tokens = |names: &[LitStr]| names.iter().map(|name| quote!(#name)).collect();
-    let all = list(quote!(ALL), quote!(::sim::lab::Invariant), all);
-    let after_healing = list(quote!(AFTER_HEALING), quote!(&str), tokens(&after_healing));
-    let only_claimed = list(quote!(ONLY_CLAIMED), quote!(&str), tokens(&only_claimed));
-    let offset = earlier.as_ref().map(|earlier| quote!(+ <#earlier>::ALL.len()));
     Ok(quote! {
         impl #this {
             /// All invariants, in declaration order.
-            pub const ALL: &'static [::sim::lab::Invariant] = #all;
+            pub const ALL: &'static [::sim::lab::Invariant] = &[#(#all),*];
             /// The IDs of the invariants that must hold only after all faults have healed.
-            pub const AFTER_HEALING: &'static [&'static str] = #after_healing;
+            pub const AFTER_HEALING: &'static [&'static str] = &[#(#after_healing),*];
             /// The IDs of the invariants that are checked only if the lab's claims name them.
-            pub const ONLY_CLAIMED: &'static [&'static str] = #only_claimed;
+            pub const ONLY_CLAIMED: &'static [&'static str] = &[#(#only_claimed),*];
 
             /// The invariant's ID.
             pub const fn name(self) -> &'static str {
@@ -115,7 +102,7 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
 
         impl ::sim::protocol::Place for #this {
             fn place(self) -> usize {
-                self as usize #offset
+                self as usize
             }
         }
     })

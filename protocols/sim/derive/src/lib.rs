@@ -45,22 +45,14 @@ fn expand_derive(
 /// | `#[derived]` | not a setting; `read` gives the field its `Default` value |
 /// | `#[live]` | the setting can change during a run |
 /// | `#[once(&[(2, ParameterValue::Count(0))])]` | the default was 0 before revision 2 of the lab |
-///
-/// A released struct cannot gain a field. Put further settings in a new struct, and name it in `#[more(NewSettings)]` on this one.
-#[proc_macro_derive(
-    Settings,
-    attributes(common, count, span, switch, choice, live, once, derived, potholes, more)
-)]
+#[proc_macro_derive(Settings, attributes(common, count, span, switch, choice, live, once, derived, potholes))]
 pub fn settings(input: TokenStream) -> TokenStream {
     expand_derive(input, settings::derive_settings)
 }
 
 /// Derives a lab's list of potholes (deliberate bugs) from a struct with one `bool` field per bug. Each field becomes an on/off
 /// parameter, and its `#[breaks(..)]` attribute gives the bug's title and the guarantees that it breaks.
-///
-/// A released struct cannot gain a field. Put further potholes in a private struct that also derives `Potholes`, and name it in
-/// `#[more(MorePotholes)]` on this one. Handlers read it with `context.more_potholes::<MorePotholes>()`.
-#[proc_macro_derive(Potholes, attributes(breaks, more))]
+#[proc_macro_derive(Potholes, attributes(breaks))]
 pub fn potholes(input: TokenStream) -> TokenStream {
     expand_derive(input, settings::derive_pothole_switches)
 }
@@ -125,10 +117,7 @@ pub fn timer(input: TokenStream) -> TokenStream {
 /// | `#[always("id", only_claimed)]` | a guarantee that is checked only if the lab claims it |
 /// | `#[sometimes("id")]` | a coverage goal: a situation that some run of a sweep should reach |
 /// | `#[sometimes("id", when = Fact::GaveUp { .. })]` | a goal that this fact reaches, if the monitor passes it to `report_coverage` |
-///
-/// A released enum cannot gain a variant. Put further invariants in a new enum with `#[continues(Invariant)]`, whose lists then
-/// cover both, and give that one to `#[sim::protocol]`.
-#[proc_macro_derive(Invariants, attributes(always, sometimes, continues))]
+#[proc_macro_derive(Invariants, attributes(always, sometimes))]
 pub fn invariants(input: TokenStream) -> TokenStream {
     expand_derive(input, invariants::derive_invariants)
 }

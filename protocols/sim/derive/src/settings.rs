@@ -204,8 +204,7 @@ pub fn derive_settings(input: &DeriveInput) -> syn::Result<TokenStream> {
             None => read.push(quote!(#name: ::core::default::Default::default())),
         }
     }
-    let more = attribute_args(&input.attrs, "more").map(|more| quote!(<#more>));
-    let parameters = more.iter().chain(&potholes).fold(quote!(&[#(#definition),*]), |list, next| {
+    let parameters = potholes.iter().fold(quote!(&[#(#definition),*]), |list, next| {
         concat_lists(quote!(::sim::Parameter), list, quote!(#next::PARAMETERS))
     });
     let lab_settings = generate_lab_settings_impl(type_name, &all_fields, potholes.as_ref());
@@ -259,28 +258,12 @@ pub fn derive_pothole_switches(input: &DeriveInput) -> syn::Result<TokenStream> 
         names.push((name, id));
     }
     let read = names.iter().map(|(name, id)| quote!(#name: parameters.is_pothole_on(#id)));
-    let (mut parameters, mut potholes) = (quote!(&[#(#parameters),*]), quote!(&[#(#potholes),*]));
-    let mut more_impl = None;
-    if let Some(more) = attribute_args(&input.attrs, "more") {
-        parameters = concat_lists(quote!(::sim::Parameter), parameters, quote!(<#more>::PARAMETERS));
-        potholes = concat_lists(quote!(::sim::lab::Pothole), potholes, quote!(<#more>::ALL));
-        // The trait comes with the attribute, so that a handler cannot read potholes that the lab does not offer.
-        more_impl = Some(quote! {
-            impl ::sim::lab::parameter::MorePotholes for #more {
-                fn of(parameters: &::sim::Parameters) -> Self {
-                    Self::read(parameters)
-                }
-            }
-        });
-    }
     Ok(quote! {
-        #more_impl
-
         impl #type_name {
             /// One switch per pothole.
-            pub const PARAMETERS: &'static [::sim::Parameter] = #parameters;
+            pub const PARAMETERS: &'static [::sim::Parameter] = &[#(#parameters),*];
             /// Each pothole's title and the guarantees that it breaks.
-            pub const ALL: &'static [::sim::lab::Pothole] = #potholes;
+            pub const ALL: &'static [::sim::lab::Pothole] = &[#(#potholes),*];
 
             /// Reads which potholes are switched on.
             pub fn read(parameters: &::sim::Parameters) -> Self {

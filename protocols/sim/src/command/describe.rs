@@ -4,7 +4,7 @@ use super::{
     ActorSelector, ClockChange, Command, DiskFaultOrRepair, LinkQualityOverrides, LinkSelector,
     MessageSelector,
 };
-use crate::command::moves::{ModeCommand, split_timer};
+use crate::command::moves::split_timer;
 use crate::english::{join_as_prose_list, ordinal, pluralize};
 use crate::environment::groups::GroupPart;
 use crate::ids::ActorId;
@@ -139,7 +139,7 @@ impl CommandDescriber {
             Command::Reseed(number) => format!("the run continues with a new random seed ({number})"),
             Command::Heal(who) if who.is_empty() => "all faults are healed".to_owned(),
             Command::Heal(who) => format!("all faults affecting {} are healed", self.describe_selectors(who)),
-            Command::LabCommand { .. } if let Some(of_mode) = ModeCommand::of(command) => of_mode.describe(),
+            Command::Moves(command) => command.describe(),
             Command::LabCommand { verb, who, words } => self.describe_lab_command(verb, who, words),
             Command::Site { name, who } => {
                 let is = if who.len() == 1 { "is" } else { "are" };

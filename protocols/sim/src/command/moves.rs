@@ -11,17 +11,15 @@ use crate::command::syntax::{ActorSelector, Command, MessageSelector, TimedComma
 use crate::ids::{ActorId, EventId, MessageId};
 use crate::time::{Span, Time};
 use crate::trace::Trace;
+use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::sync::Arc;
 
 /// The first word of a [`ModeCommand`].
 pub const KEYWORD: &str = "moves";
 
-/// The target of a [`ModeCommand`]. No lab's command can have it, because nodes are numbered from 1.
-pub(crate) const NO_TARGET: ActorSelector = ActorSelector::Actor(ActorId::node(0));
-
 /// What waits for a move, from the coarsest to the finest.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Granularity {
     /// `moves on`: timers, and messages to other actors.
     #[default]
@@ -32,8 +30,8 @@ pub enum Granularity {
     All,
 }
 
-/// A command that starts with `moves`. [`Command`] cannot gain a variant, so this is stored as a [`Command::LabCommand`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// A command that starts with `moves`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ModeCommand {
     On(Granularity),
     /// `moves off`.
@@ -44,8 +42,7 @@ pub enum ModeCommand {
 
 impl ModeCommand {
     pub fn of(command: &Command) -> Option<Self> {
-        let Command::LabCommand { who: NO_TARGET, words, .. } = command else { return None };
-        Self::from_words(words.iter().map(|word| &**word))
+        if let Command::Moves(command) = command { Some(*command) } else { None }
     }
 
     /// Parses the words after [`KEYWORD`].
@@ -60,6 +57,26 @@ impl ModeCommand {
         }
     }
 
+    /// The words after [`KEYWORD`].
+    pub(crate) fn words(self) -> Vec<Arc<str>> {
+        match self {
+            Self::On(Granularity::Plain) => vec!["on".into()],
+            Self::On(Granularity::Syncs) => vec!["on".into(), "syncs".into()],
+            Self::On(Granularity::All) => vec!["on".into(), "all".into()],
+            Self::Off => vec!["off".into()],
+            Self::Sync(node) => vec!["sync".into(), node.to_string().into()],
+        }
+    }
+
+    /// What the trace hash takes in the command's place. Stored runs have hashes of this form.
+    pub(crate) fn hashed_form(self) -> Command {
+        Command::LabCommand {
+            verb: KEYWORD.into(),
+            who: ActorSelector::Actor(ActorId::node(0)),
+            words: self.words(),
+        }
+    }
+
     pub(crate) fn describe(self) -> String {
         match self {
             Self::On { .. } => "the run starts to wait for moves".to_owned(),
@@ -71,14 +88,7 @@ impl ModeCommand {
 
 impl From<ModeCommand> for Command {
     fn from(command: ModeCommand) -> Self {
-        let words = match command {
-            ModeCommand::On(Granularity::Plain) => vec!["on".into()],
-            ModeCommand::On(Granularity::Syncs) => vec!["on".into(), "syncs".into()],
-            ModeCommand::On(Granularity::All) => vec!["on".into(), "all".into()],
-            ModeCommand::Off => vec!["off".into()],
-            ModeCommand::Sync(node) => vec!["sync".into(), node.to_string().into()],
-        };
-        Command::LabCommand { verb: KEYWORD.into(), who: NO_TARGET, words }
+        Command::Moves(command)
     }
 }
 

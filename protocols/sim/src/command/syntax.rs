@@ -1,5 +1,6 @@
 //! The syntax tree of a command, its selectors, and the keywords that commands start with.
 
+use super::moves::{self, ModeCommand};
 use crate::ids::ActorId;
 use crate::time::{RunPosition, Span};
 use serde::{Deserialize, Serialize};
@@ -261,6 +262,8 @@ pub enum Command {
         /// The extra one-way latency.
         by: Span,
     },
+    /// `moves on`, `moves off` or `moves sync n1`.
+    Moves(ModeCommand),
 }
 
 impl Command {
@@ -293,7 +296,8 @@ impl Command {
             | Command::Heal(_)
             | Command::LabCommand { .. }
             | Command::Site { .. }
-            | Command::Apart { .. } => false,
+            | Command::Apart { .. }
+            | Command::Moves(_) => false,
         }
     }
 
@@ -301,7 +305,6 @@ impl Command {
     /// do not have a single target, such as partitions and link or message faults.
     pub(crate) fn single_target_mut(&mut self) -> Option<&mut ActorSelector> {
         match self {
-            Command::LabCommand { who: crate::command::moves::NO_TARGET, .. } => None,
             Command::Restart(who)
             | Command::Resume(who)
             | Command::Crash { who, .. }
@@ -350,6 +353,11 @@ impl Command {
                     visit(&mut selector);
                     *member = selector.actor().unwrap_or(*member);
                 }
+            }
+            Command::Moves(ModeCommand::Sync(node)) => {
+                let mut selector = ActorSelector::Actor(*node);
+                visit(&mut selector);
+                *node = selector.actor().unwrap_or(*node);
             }
             Command::LabCommand { words, .. } => {
                 for word in words {
@@ -405,6 +413,7 @@ impl Command {
             Command::Heal(_) => "heal",
             Command::Site { .. } => "site",
             Command::Apart { .. } => "apart",
+            Command::Moves(_) => moves::KEYWORD,
             Command::LabCommand { verb, .. } => verb,
         }
     }

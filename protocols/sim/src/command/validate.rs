@@ -153,9 +153,7 @@ impl CommandValidator<'_> {
                 self.check_timer(moves::split_timer(timer).0)
             }
             Command::Set { parameter, value } => self.check_parameter_assignment(parameter, value),
-            Command::LabCommand { .. } if let Some(of_mode) = ModeCommand::of(command) => {
-                self.check_mode_command(of_mode)
-            }
+            Command::Moves(command) => self.check_mode_command(*command),
             Command::LabCommand { verb, who, words } => self.check_lab_command(verb, who, words),
             Command::Site { name, who } => {
                 if self.role_ids.contains(&&**name) {

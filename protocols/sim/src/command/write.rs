@@ -179,9 +179,7 @@ impl Display for Command {
                 f.write_str("heal ")?;
                 write_selectors(f, who)
             }
-            Command::LabCommand { verb, who: crate::command::moves::NO_TARGET, words } => {
-                write!(f, "{verb} {}", words.join(" "))
-            }
+            Command::Moves(command) => write!(f, "{} {}", self.keyword(), command.words().join(" ")),
             Command::LabCommand { verb, who, words } => {
                 write!(f, "{verb} {who}")?;
                 words.iter().try_for_each(|word| write!(f, " {word}"))

@@ -132,7 +132,7 @@ pub fn expand_sites_in_recorded_commands<'a>(
     let mut sites = initial_sites.clone();
     let mut given = Vec::new();
     for record in records {
-        let Some(command) = record.command() else { continue };
+        let Some(command) = record.command.as_ref() else { continue };
         if let Command::Site { name, who } = &command {
             sites.set_members(name, who);
         }

@@ -179,6 +179,7 @@ impl Kernel {
             Command::Fire { .. }
             | Command::Set { .. }
             | Command::LabCommand { .. }
+            | Command::Moves(_)
             | Command::Tamper { .. } => false,
             Command::Heal(who) => {
                 self.heal_faults(who, event, trace, &mut effects);

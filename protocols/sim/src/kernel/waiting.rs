@@ -253,7 +253,7 @@ impl Kernel {
             Command::Fire { .. } => urgent.overtaken_by_timer(self.deadline_awaited_by(command, kinds)?),
             Command::Deliver(_) => self.lateness_of_delivery(flight?),
             // Leaving postpones the timers that are overdue.
-            _ if ModeCommand::of(command) == Some(ModeCommand::Off) => {
+            Command::Moves(ModeCommand::Off) => {
                 urgent.actor.filter(|(due, _)| *due < self.now).map(|(_, lateness)| lateness)
             }
             _ => None,
@@ -267,19 +267,19 @@ impl Kernel {
 
     /// Carries out a command that [only chooses the order](crate::command::moves::only_chooses_order), and returns whether it had an effect.
     pub(crate) fn apply_ordering_move(&mut self, command: &Command, kinds: TimerKinds<'_>) -> bool {
-        let ready = match (ModeCommand::of(command), command) {
-            (Some(ModeCommand::On(granularity)), _) => return self.enter_move_mode(granularity),
-            (Some(ModeCommand::Off), _) => return self.leave_move_mode(),
+        let ready = match command {
+            Command::Moves(ModeCommand::On(granularity)) => return self.enter_move_mode(*granularity),
+            Command::Moves(ModeCommand::Off) => return self.leave_move_mode(),
             _ if self.move_mode.is_none() => None,
-            (Some(ModeCommand::Sync(node)), _) => {
+            Command::Moves(ModeCommand::Sync(node)) => {
                 let is_syncing = |index: &ActorIndex| !self.actor(*index).disk.pending_syncs.is_empty();
-                self.actor_index_of(node).filter(is_syncing).map(Ready::Sync)
+                self.actor_index_of(*node).filter(is_syncing).map(Ready::Sync)
             }
-            (None, Command::Deliver(which)) => {
+            Command::Deliver(which) => {
                 let handle = self.resolve_message_handle(which).filter(|_| self.obstacle_to(which).is_none());
                 handle.map(|handle| Ready::Message { handle, id: self.in_flight_messages.get(handle).id })
             }
-            (None, _) => {
+            _ => {
                 let fired = self.timer_fired_by(command, kinds);
                 fired.map(|(actor_index, timer)| Ready::Timer(actor_index, timer.packed_timer_id))
             }

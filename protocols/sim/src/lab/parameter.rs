@@ -437,13 +437,6 @@ impl Parameters {
     }
 }
 
-/// The potholes that a lab gained after its release. `#[derive(Potholes)]` implements this for the struct that `#[more(..)]` names.
-#[diagnostic::on_unimplemented(note = "add `#[more({Self})]` to the lab's `Potholes` struct")]
-pub trait MorePotholes {
-    /// Reads which potholes are switched on.
-    fn of(parameters: &Parameters) -> Self;
-}
-
 impl PartialEq for Parameters {
     fn eq(&self, other: &Self) -> bool {
         // The compiler may duplicate a constant, so different addresses do not imply different lists.

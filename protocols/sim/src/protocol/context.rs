@@ -8,7 +8,6 @@ use crate::ids::{ActorId, EventId, OperationId, SyncId};
 use crate::kernel::transmission::OutgoingMessage;
 use crate::kernel::{ActorIndex, Kernel};
 use crate::lab::code::{ProgramError, files};
-use crate::lab::parameter::{MorePotholes, Parameters};
 use crate::protocol::storage::ProtocolTypedStorage;
 use crate::protocol::{DecisionNote, Fact, Message, Protocol, Timer};
 use crate::rules::RuleFiring;
@@ -26,7 +25,6 @@ pub struct Context<'a, P: Protocol> {
     kernel: &'a mut Kernel,
     payload_and_disk_store: &'a mut ProtocolTypedStorage<P>,
     settings: &'a P::Settings,
-    parameters: &'a Parameters,
     recorder: TraceRecorder<'a>,
     actor_index: ActorIndex,
     current_event: EventId,
@@ -46,7 +44,7 @@ impl<'a, P: Protocol> Context<'a, P> {
     pub(crate) fn new(
         kernel: &'a mut Kernel,
         payload_and_disk_store: &'a mut ProtocolTypedStorage<P>,
-        (settings, parameters): (&'a P::Settings, &'a Parameters),
+        settings: &'a P::Settings,
         recorder: TraceRecorder<'a>,
         actor_index: ActorIndex,
         current_event: EventId,
@@ -56,7 +54,6 @@ impl<'a, P: Protocol> Context<'a, P> {
             kernel,
             payload_and_disk_store,
             settings,
-            parameters,
             recorder,
             actor_index,
             current_event,
@@ -83,38 +80,6 @@ impl<P: Protocol> Context<'_, P> {
     /// The lab's current settings.
     pub fn settings(&self) -> &P::Settings {
         self.settings
-    }
-
-    /// The current values of the potholes that a lab gained after its release, for which its settings have no fields.
-    ///
-    /// ```
-    /// #[derive(sim::Potholes)]
-    /// #[more(MorePotholes)]
-    /// pub struct Potholes { /* the released fields */ }
-    ///
-    /// #[derive(sim::Potholes)]
-    /// struct MorePotholes {
-    ///     /// A node acknowledges a write before it is durable.
-    ///     #[breaks("Skip fsync", "linearizable")]
-    ///     pub skip_fsync: bool,
-    /// }
-    ///
-    /// fn skips_fsync(context: &sim::Context<'_, impl sim::Protocol>) -> bool {
-    ///     context.more_potholes::<MorePotholes>().skip_fsync
-    /// }
-    /// ```
-    ///
-    /// Nothing could switch on a pothole in a struct that no `#[more(..)]` names, so reading one does not compile:
-    ///
-    /// ```compile_fail,E0277
-    /// # #[derive(sim::Potholes)]
-    /// # struct Unlisted {}
-    /// # fn handle(context: &sim::Context<'_, impl sim::Protocol>) {
-    /// context.more_potholes::<Unlisted>();
-    /// # }
-    /// ```
-    pub fn more_potholes<More: MorePotholes>(&self) -> More {
-        More::of(self.parameters)
     }
 
     /// Reads this actor's monotonic clock. It may drift but never steps, and is not comparable between actors.

@@ -2,8 +2,7 @@
 //! from a run, an imported history or external logs, and does not depend on its source.
 
 use crate::collections::paged_vec::{List, PagedVec, list};
-use crate::command::syntax::KERNEL_COMMAND_IDS;
-use crate::command::{Command, parse_command};
+use crate::command::Command;
 use crate::environment::sites::Sites;
 use crate::ids::{ActorId, EventId, MessageId, OperationId, narrow_id_to_u32, widen_id_to_u64};
 use crate::names::DisplayNames;
@@ -499,7 +498,9 @@ pub struct ExecutedCommand {
     pub at: Time,
     /// The event in which the command ran.
     pub event: EventId,
-    /// The command's first word, such as `cut`.
+    /// `None` for a fault in an imported history, which may have any name.
+    pub command: Option<Command>,
+    /// The command's first word, such as `cut`, which labels its flag.
     pub word: Arc<str>,
     /// The whole command.
     pub text: Arc<str>,
@@ -512,22 +513,29 @@ pub struct ExecutedCommand {
 }
 
 impl ExecutedCommand {
-    /// The command that ran. This released type holds it in the syntax of a run file, and cannot gain a field.
-    /// Returns `None` for a fault in an imported history, which may have any name.
-    pub fn command(&self) -> Option<Command> {
-        parse_command(&self.text).ok()
+    /// A command of the user's that had an effect.
+    pub fn new(at: Time, event: EventId, command: Command) -> Self {
+        Self {
+            at,
+            event,
+            word: command.keyword().into(),
+            text: command.to_string().into(),
+            command: Some(command),
+            nothing_to_do: false,
+            why: Arc::default(),
+            by_chaos: false,
+        }
     }
 
     /// Describes the command as a clause, such as "n2 crashes".
     pub fn describe(&self, names: DisplayNames) -> String {
-        self.command().map_or_else(|| self.text.to_string(), |command| names.describe_command(&command))
+        self.command.as_ref().map_or_else(|| self.text.to_string(), |command| names.describe_command(command))
     }
 
     /// Whether the command makes a client send a request, as `put c1 list=milk` does. The timeline already shows such a command
     /// as an operation in that client's row.
     pub fn is_client_request(&self) -> bool {
-        let second = self.text.split(' ').nth(1).and_then(|word| word.parse::<ActorId>().ok());
-        second.is_some_and(ActorId::is_client) && !KERNEL_COMMAND_IDS.contains(&&*self.word)
+        matches!(&self.command, Some(Command::LabCommand { who, .. }) if who.actor().is_some_and(ActorId::is_client))
     }
 }
 

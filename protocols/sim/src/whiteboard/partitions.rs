@@ -61,7 +61,9 @@ impl TraceSoFar<'_> {
 
     fn last_cut_at(&self, at: Time) -> Option<&ExecutedCommand> {
         let marks = &self.trace().timeline.marks;
-        marks[..marks.partition_point(|mark| mark.at <= at)].iter().rfind(|mark| &*mark.word == "cut")
+        marks[..marks.partition_point(|mark| mark.at <= at)].iter().rfind(|mark| {
+            matches!(mark.command, Some(Command::Partition { .. } | Command::PartitionOneWay { .. }))
+        })
     }
 
     /// Returns when the partition that blocked a message at time `blocked_at` ended, or `limit` if it had not ended by then.
@@ -69,10 +71,14 @@ impl TraceSoFar<'_> {
         let marks = &self.trace().timeline.marks;
         let later = marks[marks.partition_point(|mark| mark.at <= blocked_at)..].iter();
         let mut ends = later.take_while(|mark| mark.at <= limit && mark.event < self.next_event_id());
-        let end = ends.find(|mark| matches!(&*mark.word, "mend" | "heal")).map_or(limit, |mark| mark.at);
+        let end = ends
+            .find(|mark| matches!(mark.command, Some(Command::Reconnect(_) | Command::Heal(_))))
+            .map_or(limit, |mark| mark.at);
         // A partition with a duration ends without a command.
-        let duration = self.last_cut_at(blocked_at).and_then(|mark| match mark.command()? {
-            Command::Partition { span, .. } | Command::PartitionOneWay { span, .. } => Some(mark.at + span?),
+        let duration = self.last_cut_at(blocked_at).and_then(|mark| match mark.command.as_ref()? {
+            Command::Partition { span, .. } | Command::PartitionOneWay { span, .. } => {
+                Some(mark.at + (*span)?)
+            }
             _ => None,
         });
         duration.filter(|expiry| *expiry >= blocked_at).map_or(end, |expiry| expiry.min(end))
@@ -88,7 +94,7 @@ fn partition_bar_label(
     let mut peers: Vec<ActorId> =
         blocked.iter().map(|it| if it.from == actor { it.to } else { it.from }).collect();
     let is_own = |group: &Vec<ActorSelector>| group.contains(&ActorSelector::Actor(actor));
-    if let Some(Command::Partition { groups, .. }) = cut.and_then(ExecutedCommand::command)
+    if let Some(Command::Partition { groups, .. }) = cut.and_then(|mark| mark.command.as_ref())
         && groups.iter().any(is_own)
     {
         let others = groups.iter().filter(|it| !is_own(it)).flatten();

@@ -35,22 +35,12 @@ impl<P: Protocol> World<P> {
         let expanded_commands = self.resolve_sites_and_roles(&timed.command);
         let mark = recorder.trace.as_deref().map_or(0, |trace| trace.timeline.marks.len() as u32);
         let mut content = 0;
-        crate::trace::digest::mix_into_hash(&mut content, &timed.command);
+        let stand_in = ModeCommand::of(&timed.command).map(ModeCommand::hashed_form);
+        crate::trace::digest::mix_into_hash(&mut content, stand_in.as_ref().unwrap_or(&timed.command));
         let event = self.kernel.begin_event(None, EventKind::Command(mark), None, content, recorder);
         if let Some(trace) = recorder.trace.as_deref_mut() {
-            let text: Arc<str> = timed.command.to_string().into();
-            let word = timed.command.keyword().into();
-            let at = self.kernel.now();
-            let (nothing_to_do, why) = (false, Arc::default());
-            trace.timeline.marks.push(ExecutedCommand {
-                at,
-                event,
-                word,
-                text,
-                nothing_to_do,
-                why,
-                by_chaos,
-            });
+            let executed = ExecutedCommand::new(self.kernel.now(), event, timed.command.clone());
+            trace.timeline.marks.push(ExecutedCommand { by_chaos, ..executed });
         }
         let as_move = self.kernel.assess_move(&expanded_commands, &timer_kinds::<P>(&self.actors));
         if let Some((record, trace)) = as_move.as_ref().zip(recorder.trace.as_deref_mut()) {

@@ -11,7 +11,6 @@ use crate::kernel::in_flight::InFlightMessage;
 use crate::kernel::state::ActorState;
 use crate::kernel::step::KernelStep;
 use crate::kernel::{ActorIndex, Kernel};
-use crate::lab::parameter::Parameters;
 use crate::protocol::context::Context;
 use crate::protocol::storage::ProtocolTypedStorage;
 use crate::protocol::{Event, Protocol, RecoveryInfo, Timer};
@@ -101,7 +100,6 @@ pub type Observer<'a, P> = &'a mut dyn FnMut(&<P as Protocol>::Actor, &[<P as Pr
 pub struct Isolator<P: Protocol> {
     idle_kernel: Kernel,
     settings: P::Settings,
-    parameters: Parameters,
 }
 
 impl<P: Protocol> Isolator<P> {
@@ -244,7 +242,7 @@ impl<P: Protocol> Stage<'_, P> {
             if is_client { TraceRecorder::for_trace(&mut self.trace) } else { TraceRecorder::discarding() };
 
         let mut facts = SmallVec::new();
-        let settings = (&isolator.settings, &isolator.parameters);
+        let settings = &isolator.settings;
         let mut context = Context::new(kernel, storage, settings, recorder, *slot, event, &mut facts);
         handler(&mut self.actor, &mut context);
         let (_, abort_reason) = context.into_handler_outcome();
@@ -314,7 +312,7 @@ impl<P: Protocol> World<P> {
             return Err(fault);
         }
         let idle_kernel = self.kernel.idle_copy();
-        Ok(Isolator { idle_kernel, settings: self.settings.clone(), parameters: self.parameters.clone() })
+        Ok(Isolator { idle_kernel, settings: self.settings.clone() })
     }
 
     /// A copy of each actor, nodes first. An actor's position in this list is its index.

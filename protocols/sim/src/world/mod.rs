@@ -257,8 +257,7 @@ impl<P: Protocol> World<P> {
         let mut facts = SmallVec::new();
         let trace =
             TraceRecorder { trace: recorder.trace.as_deref_mut(), notes: recorder.notes.as_deref_mut() };
-        let Self { kernel, messages_and_disks, settings, parameters, .. } = self;
-        let settings = (&*settings, &*parameters);
+        let Self { kernel, messages_and_disks, settings, .. } = self;
         let mut context = Context::new(kernel, messages_and_disks, settings, trace, slot, event, &mut facts);
         let actor = P::start(&durable, recovery, &mut context);
         let (processing_time, aborted) = context.into_handler_outcome();
@@ -388,12 +387,11 @@ impl<P: Protocol> World<P> {
         recorder: &mut TraceRecorder<'_>,
         handle: impl FnOnce(&mut P::Actor, &mut Context<'_, P>),
     ) {
-        let Self { kernel, messages_and_disks, settings, parameters, actors, .. } = self;
+        let Self { kernel, messages_and_disks, settings, actors, .. } = self;
         let Some(actor) = &mut actors[usize::from(slot)] else { return };
         let mut facts = SmallVec::new();
         let trace =
             TraceRecorder { trace: recorder.trace.as_deref_mut(), notes: recorder.notes.as_deref_mut() };
-        let settings = (&*settings, &*parameters);
         let mut context = Context::new(kernel, messages_and_disks, settings, trace, slot, event, &mut facts);
         handle(actor, &mut context);
         let (processing_time, aborted) = context.into_handler_outcome();

@@ -24,19 +24,12 @@ pub(super) fn timer_kinds<P: Protocol>(actors: &[Option<P::Actor>]) -> impl Fn(A
 impl<P: Protocol> World<P> {
     /// Tells each running actor that the command at `event` has entered the mode.
     pub(super) fn begin_moves(&mut self, event: EventId) {
-        let Self { kernel, messages_and_disks, settings, parameters, actors, .. } = self;
+        let Self { kernel, messages_and_disks, settings, actors, .. } = self;
         for (slot, actor) in (0..).zip(actors).filter_map(|(slot, actor)| Some((slot, actor.as_mut()?))) {
             let facts = &mut smallvec::SmallVec::new();
             let recorder = TraceRecorder::discarding();
-            let mut context = Context::new(
-                kernel,
-                messages_and_disks,
-                (settings, parameters),
-                recorder,
-                slot,
-                event,
-                facts,
-            );
+            let mut context =
+                Context::new(kernel, messages_and_disks, settings, recorder, slot, event, facts);
             P::begin_moves(actor, &mut context);
         }
     }

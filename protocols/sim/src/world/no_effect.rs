@@ -76,14 +76,14 @@ const NO_MATCHING_TARGET_TEXT: &str = "the command had nothing to act on";
 
 /// Explains a command that had no effect because of the rules of move mode.
 fn explain_ineffective_move(kernel: &Kernel, command: &Command) -> Option<String> {
-    Some(match (ModeCommand::of(command), command) {
-        (Some(ModeCommand::On { .. }), _) => "the run was already waiting for moves".to_owned(),
-        (Some(_), _) if kernel.move_mode.is_none() => "the run was not waiting for moves".to_owned(),
-        (Some(ModeCommand::Sync(node)), _) => format!("{node} had no sync in progress"),
-        (_, Command::Deliver(which)) if kernel.move_mode.is_some() => kernel
+    Some(match command {
+        Command::Moves(ModeCommand::On { .. }) => "the run was already waiting for moves".to_owned(),
+        Command::Moves(_) if kernel.move_mode.is_none() => "the run was not waiting for moves".to_owned(),
+        Command::Moves(ModeCommand::Sync(node)) => format!("{node} had no sync in progress"),
+        Command::Deliver(which) if kernel.move_mode.is_some() => kernel
             .obstacle_to(which)
             .map_or_else(|| "there was no such message".to_owned(), |obstacle| obstacle.to_string()),
-        (_, Command::Fire { who, .. }) if kernel.move_mode.is_some() => {
+        Command::Fire { who, .. } if kernel.move_mode.is_some() => {
             let actor = kernel.actor(kernel.resolve_actor(who)?);
             (actor.status == ActorStatus::Paused).then(|| format!("{} was paused", actor.id))?
         }

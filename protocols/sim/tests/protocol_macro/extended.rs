@@ -1,4 +1,4 @@
-//! A primary-backup register that was released with one pothole, and has since gained another.
+//! A primary-backup register with two potholes and a rule card.
 
 use sim::prelude::*;
 
@@ -14,15 +14,10 @@ pub struct Settings {
 }
 
 #[derive(Clone, Copy, Debug, sim::Potholes)]
-#[more(MorePotholes)]
 pub struct Potholes {
     /// The primary acknowledges a write without storing it.
     #[breaks("Discard writes", "linearizable")]
     pub discard_writes: bool,
-}
-
-#[derive(sim::Potholes)]
-struct MorePotholes {
     /// The client reads from the backup, which may not have the latest write.
     #[breaks("Read from the backup", "linearizable")]
     pub read_from_backup: bool,
@@ -94,7 +89,7 @@ fn write(value: i64, context: &mut Context<'_>) -> OperationId {
 }
 
 fn read(context: &mut Context<'_>) -> OperationId {
-    let (replica, role) = if context.more_potholes::<MorePotholes>().read_from_backup {
+    let (replica, role) = if context.settings().potholes.read_from_backup {
         (BACKUP, "the backup instead of the primary")
     } else {
         (PRIMARY, "the primary")

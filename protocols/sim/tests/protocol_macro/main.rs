@@ -4,7 +4,7 @@ mod backup;
 mod counter;
 mod display;
 mod extended;
-mod more_potholes;
+mod potholes;
 
 use crate::support::Run;
 use backup::Backup;

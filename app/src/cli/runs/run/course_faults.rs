@@ -36,6 +36,7 @@ pub(crate) fn note_if_beyond_maelstrom(run: &Run, out: &mut Console<'_>) {
             Command::Reconnect(_)
                 | Command::Heal(_)
                 | Command::LabCommand { .. }
+                | Command::Moves(_)
                 | Command::Set { .. }
                 | Command::Site { .. }
                 | Command::Reseed(_)

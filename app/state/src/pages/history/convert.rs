@@ -91,6 +91,7 @@ pub(super) fn convert_to_timeline_data(imported: &ImportedHistory) -> ConvertedH
         timeline_data.marks.push(ExecutedCommand {
             at: since(time),
             event: EventId(at as u64),
+            command: None,
             word: Arc::clone(&mark.name),
             text: format!("{}{value}", mark.name).into(),
             nothing_to_do: false,

@@ -99,10 +99,10 @@ impl<'a> LeaseTimeline<'a> {
             if mark.at >= end || mark.event >= past.next_event_id() {
                 break;
             }
-            if let Some(Command::Clock { who, change: ClockChange::Step(by), .. }) = mark.command()
+            if let Some(Command::Clock { who, change: ClockChange::Step(by), .. }) = mark.command.as_ref()
                 && who.actor() == Some(node)
             {
-                end = Time(end.0.saturating_sub_signed(by)).max(mark.at);
+                end = Time(end.0.saturating_sub_signed(*by)).max(mark.at);
             }
         }
         end.since(start)

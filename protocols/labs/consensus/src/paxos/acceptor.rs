@@ -4,9 +4,7 @@
 //! PMS is Lamport's “Paxos Made Simple”, which calls a ballot a proposal number. `mod.rs` lists the function
 //! behind each of its rules.
 
-use super::{
-    Ballot, Context, DiskRecord, Fact, Message, MorePotholes, PaxosNode, Slot, SlotValue, SlotVotes, narrate,
-};
+use super::{Ballot, Context, DiskRecord, Fact, Message, PaxosNode, Slot, SlotValue, SlotVotes, narrate};
 use sim::prelude::*;
 use std::cmp::Ordering;
 
@@ -115,7 +113,7 @@ impl PaxosNode {
 
 /// Whether an acceptor rejects a request. It should do so only if `ballot` is below its promise (PMS 2.2, P1a).
 fn is_rejected(ballot: Ballot, promised: Ballot, context: &Context<'_>) -> bool {
-    let potholes = context.more_potholes::<MorePotholes>();
+    let potholes = context.settings().potholes;
     match ballot.cmp(&promised) {
         // Pothole: the acceptor breaks the promise on which a higher ballot relies.
         Ordering::Less => !potholes.serve_lower_ballot,

@@ -33,12 +33,6 @@ pub enum Invariant {
     /// A client gives up on a request without knowing whether it took effect.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     SometimesClientGivesUp,
-}
-
-/// Premises of the safety argument, which a bug breaks long before two values are chosen.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
-#[continues(Invariant)]
-pub(super) enum Premise {
     /// A node learns a value only after a majority of the acceptors has accepted it in one ballot (Paxos Made Simple, §2.3).
     #[always("learned-values-are-chosen")]
     LearnedValuesAreChosen,

@@ -78,7 +78,7 @@ use invariants::Invariant;
 use log::{AcceptedValue, Ballot, DiskRecord, Durable, Slot, SlotValue};
 use message::{Message, SlotVotes};
 use node::{PaxosNode, ProposerRole};
-use settings::{MorePotholes, Settings};
+use settings::Settings;
 use sim::prelude::*;
 
 /// The protocol of this lab: a key-value store replicated with Multi-Paxos.
@@ -111,7 +111,6 @@ pub enum Timer {
 #[sim::protocol(
     standard_layout,
     relations = lab::relations,
-    invariants = invariants::Premise,
     without(arrangement, plots),
     roles = ["leader"],
     by_hand = crate::requests::to_user_command,

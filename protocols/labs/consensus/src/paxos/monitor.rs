@@ -1,7 +1,6 @@
 //! Checks the invariants incrementally, from the facts that nodes report and from their disks after a restart.
 
 use super::Invariant::{self, *};
-use super::invariants::Premise;
 use super::tally::AcceptorVoteTally;
 use super::{Actor, Ballot, Fact, PaxosStore, Settings, Slot, SlotValue};
 use sim::prelude::*;
@@ -46,7 +45,7 @@ impl sim::Monitor<PaxosStore> for Monitor {
                 self.check_majorities_agree(*slot, report);
                 let is_chosen =
                     self.vote_tally.chosen_values(*slot, self.node_count).any(|(_, value)| value == payload);
-                report.violation_if(!is_chosen, Premise::LearnedValuesAreChosen, || {
+                report.violation_if(!is_chosen, Invariant::LearnedValuesAreChosen, || {
                     format!(
                         "{id} learned {} for slot {slot}, although no majority had accepted it in one ballot",
                         payload.quoted_label()
@@ -184,7 +183,7 @@ mod tests {
         for (actor, fact) in facts {
             monitor.observe(Time::ZERO, *actor, &MonitorEvent::Fact(fact), None, &mut report);
         }
-        report.all_violations().map(|(index, _)| Premise::ALL[index].name).collect()
+        report.all_violations().map(|(index, _)| Invariant::ALL[index].name).collect()
     }
 
     fn chosen(sequence: u64) -> Fact {

@@ -3,7 +3,7 @@
 //! A sentence is returned as a closure, which runs only when an event is being explained.
 
 use super::node::PrepareState;
-use super::{AcceptedValue, Ballot, Context, MorePotholes, PaxosNode, Slot, SlotValue, SlotVotes};
+use super::{AcceptedValue, Ballot, Context, PaxosNode, Slot, SlotValue, SlotVotes};
 use sim::prelude::*;
 
 // --- acceptors ---
@@ -190,7 +190,7 @@ pub(super) fn adopts<'a>(
     context: &Context<'_>,
 ) -> impl FnOnce() -> String + use<'a> {
     let unsorted = context.settings().potholes.first_report;
-    let counts_reports = !unsorted && context.more_potholes::<MorePotholes>().most_reported;
+    let counts_reports = !unsorted && context.settings().potholes.most_reported;
     move || {
         if counts_reports {
             return format!(

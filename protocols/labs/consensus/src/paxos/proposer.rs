@@ -7,8 +7,8 @@
 
 use super::node::{LeaderState, OpenProposal, PrepareState};
 use super::{
-    AcceptedValue, Ballot, Context, DiskRecord, Fact, Message, MorePotholes, PaxosNode, ProposerRole, Slot,
-    SlotValue, SlotVotes, Timer, narrate,
+    AcceptedValue, Ballot, Context, DiskRecord, Fact, Message, PaxosNode, ProposerRole, Slot, SlotValue,
+    SlotVotes, Timer, narrate,
 };
 use crate::store::ClientCommand;
 use sim::prelude::*;
@@ -64,8 +64,8 @@ impl PaxosNode {
         votes: &SlotVotes,
         context: &mut Context<'_>,
     ) {
-        let (majority, potholes) = (context.settings().majority(), context.settings().potholes);
-        let more_potholes = context.more_potholes::<MorePotholes>();
+        let majority = context.settings().majority();
+        let potholes = context.settings().potholes;
         let ProposerRole::Preparing(preparing) = &mut self.role else { return };
 
         // A promise for an earlier ballot says nothing about what the acceptor has accepted since.
@@ -88,13 +88,13 @@ impl PaxosNode {
                 continue;
             }
             // Pothole: the proposer treats the slot as free, although its value may have been chosen.
-            if more_potholes.ignore_reports && !vote.chosen {
+            if potholes.ignore_reports && !vote.chosen {
                 context.rule("adopt", narrate::disregards_report(from, *slot, vote));
                 context.concerns(&(from, slot, &vote.payload));
                 continue;
             }
             // Pothole: several reports from a ballot that failed can outnumber the one report of a chosen value.
-            if more_potholes.most_reported {
+            if potholes.most_reported {
                 self.reports.retain(|(acceptor, other, _)| (*acceptor, other) != (from, slot));
                 self.reports.push((from, *slot, vote.clone()));
                 keep_most_reported(preparing, &self.reports, *slot, context);
@@ -110,7 +110,7 @@ impl PaxosNode {
         // have gone unreported (PMS 2.2).
         if preparing.promised.len() >= majority {
             // Pothole: some proposer has to be the first to propose a value.
-            if more_potholes.wait_for_report && preparing.found.is_empty() {
+            if potholes.wait_for_report && preparing.found.is_empty() {
                 return context.rule("count-promises", narrate::waits_for_report(preparing.ballot));
             }
             context.rule("count-promises", narrate::leads(preparing));

@@ -57,7 +57,6 @@ pub struct Settings {
 }
 
 #[derive(Clone, Copy, Debug, sim::Potholes)]
-#[more(MorePotholes)]
 pub struct Potholes {
     /// An acceptor does not raise its promise when it accepts a value, so a late proposal from a lower ballot can overwrite
     /// that value.
@@ -76,10 +75,6 @@ pub struct Potholes {
     /// each other.
     #[breaks("Duelling proposers without backoff", "progress")]
     pub no_waiting: bool,
-}
-
-#[derive(Clone, Copy, Debug, sim::Potholes)]
-pub(super) struct MorePotholes {
     /// An acceptor serves a prepare or accept request even if it has promised a higher ballot.
     #[breaks("Serve a lower ballot", "linearizable", OneValueChosenPerSlot, PromisesNeverDecrease)]
     pub serve_lower_ballot: bool,

@@ -18,17 +18,7 @@ pub enum ReadMode {
     Direct,
 }
 
-/// The settings that are not fields of [`Settings`], which is exhaustive.
-#[derive(Clone, Copy, Debug, sim::Settings)]
-struct MoreSettings {
-    /// Computes ML-DSA-44 signatures for real. If this is off, they are simulated with hashes of the same size, which gives the
-    /// same run much faster.
-    #[switch(on)]
-    real_ml_dsa: bool,
-}
-
 #[derive(Clone, Debug, sim::Settings)]
-#[more(MoreSettings)]
 pub struct Settings {
     /// The number of Byzantine replicas to tolerate. The cluster has 3f+1 replicas.
     #[count(1, 1..=3, "replicas")]
@@ -98,6 +88,10 @@ pub struct Settings {
     /// The bandwidth of a link between two replicas, in bytes per second. 0 means unlimited.
     #[derived]
     pub link: u64,
+    /// Computes ML-DSA-44 signatures for real. If this is off, they are simulated with hashes of the same size, which gives the
+    /// same run much faster.
+    #[switch(on)]
+    pub real_ml_dsa: bool,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -252,7 +246,7 @@ impl Settings {
         }
         settings.signers = Keyring::new(settings.signatures)
             .with_other_schemes_accepted(potholes.old_scheme_accepted, potholes.scheme_from_message);
-        settings.signers.simulates_ml_dsa = !MoreSettings::read(parameters).real_ml_dsa;
+        settings.signers.simulates_ml_dsa = !settings.real_ml_dsa;
         settings.patience_max = settings.patience_max.max(settings.patience);
         // A window smaller than the checkpoint interval would stall the protocol forever.
         settings.window = settings.window.max(settings.checkpoint_every);

@@ -28,8 +28,8 @@ use super::display::narrate;
 use super::message::{RequestVote, RequestVoteReply};
 use super::node::{FollowerProgress, Role};
 use super::{
-    BecameFollowerReason, Context, DiskRecord, EntryId, EntryPayload, Fact, LeaderState, MorePotholes,
-    RaftNode, Term, Timer,
+    BecameFollowerReason, Context, DiskRecord, EntryId, EntryPayload, Fact, LeaderState, RaftNode, Term,
+    Timer,
 };
 use sim::prelude::*;
 
@@ -102,7 +102,7 @@ impl RaftNode {
         context: &mut Context<'_>,
     ) {
         let term = self.term();
-        let potholes = context.more_potholes::<MorePotholes>();
+        let potholes = context.settings().potholes;
 
         // One vote per term, first come first served (§5.2). A second vote could give two candidates a
         // majority each. A repeated request from the same candidate is harmless.

@@ -35,8 +35,8 @@ use super::message::{AppendEntries, AppendEntriesOk};
 use super::node::{FollowerProgress, Role, WaitingClient};
 use super::progress::ConflictHint;
 use super::{
-    ClientResponse, Context, DiskRecord, Entry, EntryId, EntryPayload, Fact, LogIndex, MorePotholes,
-    RaftNode, Timer, planted_bugs,
+    ClientResponse, Context, DiskRecord, Entry, EntryId, EntryPayload, Fact, LogIndex, RaftNode, Timer,
+    planted_bugs,
 };
 use crate::store::ClientCommand;
 use sim::prelude::*;
@@ -171,7 +171,7 @@ impl RaftNode {
 
         // Pothole: entries are accepted only at the very end of the log.
         let overlaps = !entries.is_empty() && prev_log.index < self.last_log_index();
-        if overlaps && context.more_potholes::<MorePotholes>().reject_overlap {
+        if overlaps && context.settings().potholes.reject_overlap {
             return self.reject_overlap(leader, prev_log, round, context);
         }
 

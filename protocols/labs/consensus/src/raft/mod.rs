@@ -114,11 +114,11 @@ use fact::{BecameFollowerReason, Fact};
 use log::{Entry, EntryId, EntryPayload, Log, LogIndex, Term};
 use message::{ClientResponse, Message, MessageBody};
 use node::{LeaderState, RaftNode};
-use settings::{MorePotholes, ReadMode, Settings};
+use settings::{ReadMode, Settings};
 use sim::prelude::*;
 
 // `#[sim::protocol]` finds these modules by name.
-use checks::{monitor, scan};
+use checks::{invariants, monitor, scan};
 use display::{figures, measure, names, notes, view};
 
 /// The protocol of this lab: a key-value store replicated with Raft.
@@ -157,7 +157,6 @@ pub enum Timer {
     standard_layout,
     relations = lab::relations,
     without(arrangement, plots),
-    invariants = checks::premises::Premise,
     spares = settings.spares,
     lies = byzantine::BYZANTINE_BEHAVIOURS,
     roles = ["leader"],

@@ -13,7 +13,7 @@ use super::persistence::PendingSync;
 use super::progress::ConflictHint;
 use super::{
     BecameFollowerReason, Configuration, Context, DiskRecord, Durable, Entry, EntryId, Event, Fact, Log,
-    LogIndex, Message, MessageBody, MorePotholes, Term, Timer,
+    LogIndex, Message, MessageBody, Term, Timer,
 };
 use crate::store::{ClientCommand, KeyValueStore};
 use sim::prelude::*;
@@ -124,7 +124,7 @@ impl RaftNode {
         }
 
         // Pothole: the node goes back to the term of an outdated request.
-        if message.term < self.term() && context.more_potholes::<MorePotholes>().obey_old_terms {
+        if message.term < self.term() && context.settings().potholes.obey_old_terms {
             self.return_to_old_term(from, &message, context);
         }
 

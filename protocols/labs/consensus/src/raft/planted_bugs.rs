@@ -6,7 +6,7 @@ use super::node::{Role, WaitingClient};
 use super::progress::ConflictHint;
 use super::{
     BecameFollowerReason, ClientResponse, Context, DiskRecord, Entry, EntryId, Fact, LogIndex, Message,
-    MessageBody, MorePotholes, RaftNode,
+    MessageBody, RaftNode,
 };
 use crate::store::{ClientCommand, Operation, Response};
 use sim::prelude::*;
@@ -18,7 +18,7 @@ pub(super) fn needs_no_result(command: &ClientCommand) -> bool {
 
 /// `keep_conflicts`: whether the follower keeps its conflicting entry at `index`.
 pub(super) fn keeps_conflict(index: LogIndex, context: &mut Context<'_>) -> bool {
-    let keeps = context.more_potholes::<MorePotholes>().keep_conflicts;
+    let keeps = context.settings().potholes.keep_conflicts;
     if keeps {
         context.rule("append", narrate::keeps_conflict(index));
     }
@@ -39,7 +39,7 @@ impl RaftNode {
     /// `skip_consistency_check`: whether the follower goes on although its entry at `prev_log` has another term.
     pub(super) fn overlooks_mismatch(&self, prev_log: EntryId, context: &mut Context<'_>) -> bool {
         let Some(own) = self.log().id_at(prev_log.index) else { return false };
-        let overlooks = context.more_potholes::<MorePotholes>().skip_consistency_check;
+        let overlooks = context.settings().potholes.skip_consistency_check;
         if overlooks {
             context.rule("append", narrate::overlooks_mismatch(own, prev_log.term));
             context.concerns(&own);
@@ -63,7 +63,7 @@ impl RaftNode {
     pub(super) fn is_blocked_by_old_entry(&self, entry: EntryId, context: &mut Context<'_>) -> bool {
         let oldest = self.log().id_at(self.commit_index.next());
         let Some(oldest) = oldest.filter(|oldest| oldest.term < self.term()) else { return false };
-        let is_blocked = context.more_potholes::<MorePotholes>().never_commit_old_terms;
+        let is_blocked = context.settings().potholes.never_commit_old_terms;
         if is_blocked {
             context.rule("commit", narrate::blocked_by_old_entry(entry, oldest));
         }

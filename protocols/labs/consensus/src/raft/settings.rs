@@ -109,7 +109,6 @@ pub struct Settings {
 }
 
 #[derive(Clone, Copy, Debug, sim::Potholes)]
-#[more(MorePotholes)]
 pub struct Potholes {
     /// The leader acknowledges a write as soon as the entry is in its own log, without waiting for a majority.
     #[breaks("Acknowledge before replicating", "linearizable", Invariant::AcknowledgedWriteSurvives)]
@@ -177,11 +176,6 @@ pub struct Potholes {
         Invariant::AcknowledgedWriteSurvives
     )]
     pub prefix_truncates: bool,
-}
-
-/// The wrong answers of the “be the node” exercises.
-#[derive(sim::Potholes)]
-pub(super) struct MorePotholes {
     /// A node votes for a candidate whose log is less up to date than its own.
     #[breaks(
         "Vote without comparing logs",

@@ -1,6 +1,7 @@
 //! The lab's picture: the load on the metadata service, the state of each tier, and the course of an outage.
 
 use super::{Actor, Fact, Invariant, MetadataOutageLab, Settings, fact};
+use sim::Command;
 use sim::prelude::drawing::*;
 use sim::trace::timeline_data::TimelineActorState;
 use sim::whiteboard::ItemStyle::{Down, Faint, InTransition, Plain, SeriesColour, Violation};
@@ -78,9 +79,9 @@ fn partitions(past: &TraceSoFar<'_>) -> Vec<(Time, Time)> {
     let commands = past.trace().timeline.marks.iter().take_while(|mark| mark.event < past.next_event_id());
     let mut periods: Vec<(Time, Time)> = Vec::new();
     for mark in commands {
-        if let Some(sim::command::Command::Partition { span, .. }) = mark.command() {
+        if let Some(sim::command::Command::Partition { span, .. }) = mark.command.as_ref() {
             periods.push((mark.at, span.map_or(past.now(), |span| past.now().min(mark.at + span))));
-        } else if matches!(&*mark.word, "mend" | "heal") {
+        } else if matches!(mark.command, Some(Command::Reconnect(_) | Command::Heal(_))) {
             periods.iter_mut().for_each(|(_, end)| *end = mark.at.min(*end));
         }
     }

@@ -9,7 +9,7 @@
 use self::TransactionPhase::{Executing, Logging, Telling, Voting};
 use super::transaction::split_by_shard;
 use super::{BankRequest, Context, Event, Fact, LogRecord, Message, ParticipantOperation, Timer, narrate};
-use super::{MorePotholes, TransactionId, TransactionLog, Vote, WaitDiePriority};
+use super::{TransactionId, TransactionLog, Vote, WaitDiePriority};
 use crate::bank::deadline_timer::keys_with_due_deadlines;
 use crate::bank::{Account, BankResponse, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
 use crate::collections::keys_where;
@@ -457,7 +457,7 @@ impl Coordinator {
         }
 
         // Pothole: the participant commits a transaction that the others have aborted, or still may.
-        if context.more_potholes::<MorePotholes>().commit_without_record {
+        if context.settings().potholes.commit_without_record {
             context.rule("answer", narrate::guesses_commit(from, id));
             context.concerns(&(id, from));
             return context.send(from, Message::Outcome { id, commit: true });
@@ -482,7 +482,7 @@ impl Coordinator {
 
     /// Pothole: the participants of a transaction from before the restart stay in doubt forever.
     fn is_silent_about(&self, id: TransactionId, context: &Context<'_>) -> bool {
-        id.life < self.incarnation() && context.more_potholes::<MorePotholes>().silent_after_restart
+        id.life < self.incarnation() && context.settings().potholes.silent_after_restart
     }
 
     // --- timeouts ---

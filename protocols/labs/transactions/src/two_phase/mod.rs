@@ -95,7 +95,7 @@ pub use fact::Fact;
 use invariants::Invariant;
 use log::{BalanceChange, LogRecord, TransactionLog};
 use message::{BankRequest, Message, Vote};
-use settings::{MorePotholes, Settings};
+use settings::Settings;
 use shard::Shard;
 use sim::prelude::*;
 use transaction::{ParticipantOperation, TransactionId, WaitDiePriority};

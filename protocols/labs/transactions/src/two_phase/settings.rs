@@ -82,7 +82,6 @@ pub struct Settings {
 }
 
 #[derive(Clone, Copy, Debug, sim::Potholes)]
-#[more(MorePotholes)]
 pub struct Potholes {
     /// A participant votes yes before its prepare record is durable.
     #[breaks(
@@ -157,10 +156,6 @@ pub struct Potholes {
     /// An audit reads accounts without locking them, so it can see half of a transfer.
     #[breaks("Audit without locks", Invariant::StrictSerializability)]
     pub audit_without_locks: bool,
-}
-
-#[derive(Clone, Copy, Debug, sim::Potholes)]
-pub(super) struct MorePotholes {
     /// An in-doubt participant commits unilaterally when it receives no decision.
     #[breaks(
         "Commit while in doubt",

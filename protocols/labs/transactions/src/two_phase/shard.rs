@@ -17,7 +17,7 @@ use super::locks::{AcquireResult, LockMode, LockRequest, LockTable};
 use super::log::PreparedTransaction;
 use super::settings::DeadlockPolicy;
 use super::{BalanceChange, Context, Event, Fact, LogRecord, Message, ParticipantOperation, Timer, narrate};
-use super::{MorePotholes, TransactionId, TransactionLog, Vote, WaitDiePriority};
+use super::{TransactionId, TransactionLog, Vote, WaitDiePriority};
 use crate::bank::deadline_timer::keys_with_due_deadlines;
 use crate::bank::{Account, AccountPlacement, Coins, DeadlineTimer, RejectionReason, WriteAheadLog};
 use crate::collections::keys_where;
@@ -510,7 +510,7 @@ impl Shard {
                 continue;
             }
             // Pothole: the participant stops waiting and commits, although the others may have aborted.
-            if context.more_potholes::<MorePotholes>().commit_in_doubt {
+            if context.settings().potholes.commit_in_doubt {
                 self.on_commit(self.id, id, context);
                 continue;
             }

@@ -127,8 +127,8 @@ impl WorkloadClient {
     pub fn start(context: &Context<'_>) -> Self {
         let settings = context.settings();
         let (workload, index) = (settings.workload.workload(), context.me().number() - 1);
-        let generator = workload::WorkloadClient::new(workload, index, settings.clients)
-            .with_mix(settings.more().request_mix);
+        let generator =
+            workload::WorkloadClient::new(workload, index, settings.clients).with_mix(settings.request_mix);
         Self {
             generator,
             pending_request: None,
@@ -447,8 +447,7 @@ impl Requests for WorkloadClient {
         self.label = request_label(&question).into();
         let shown = displayed_label(&self.label, &question);
         let id = context.invoke_operation(question.function, &question.key, input, shown);
-        self.must_list_commits =
-            question.function == "commit_offsets" && context.settings().more().list_commits;
+        self.must_list_commits = question.function == "commit_offsets" && context.settings().list_commits;
         self.pending_request = Some(question);
         (id, node_of(context.me(), context.node_count()))
     }

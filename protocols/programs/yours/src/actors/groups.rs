@@ -263,8 +263,8 @@ fn has_every_node(settings: &Settings, groups: &Groups) -> bool {
 
 /// If the task requires the program to survive the loss of a node, says how its own groups would excuse it from that.
 fn reason_to_ignore(settings: &Settings, groups: &Groups) -> Option<String> {
-    let is_required = settings.more().majority_progress
-        || settings.more().survive_node_loss
+    let is_required = settings.majority_progress
+        || settings.survive_node_loss
         || settings.workload == WorkloadKind::Election;
     if !is_required || groups.is_empty() || settings.algorithm().is_some() {
         return None;
@@ -279,7 +279,7 @@ fn reason_to_ignore(settings: &Settings, groups: &Groups) -> Option<String> {
     }
 
     // A search keeps the size of a cluster that has groups, and independent nodes do not count towards a majority.
-    let is_one_cluster = settings.more().vary_nodes && groups.replicated().count() == 1;
+    let is_one_cluster = settings.vary_nodes && groups.replicated().count() == 1;
     is_one_cluster
         .then(|| "This task tests clusters of several sizes, in which every node is a replica.".to_owned())
 }

@@ -430,7 +430,7 @@ impl Node {
                 self.interruptible_sends += u32::from(sync.is_none());
             }
             HostEffect::CallService { name, body, size_bytes } => {
-                if !context.settings().more().services {
+                if !context.settings().services {
                     return Err(format!("{name} cannot be used, because this run forbids services"));
                 }
                 let to = context.settings().service_actor(name).ok_or_else(|| {

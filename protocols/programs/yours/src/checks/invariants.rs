@@ -43,4 +43,14 @@ pub enum Invariant {
     /// A client times out and does not know whether its request took effect.
     #[sometimes("a client gives up")]
     SometimesClientTimesOut,
+    /// While a majority of the nodes is up and connected, and the others are down or cut off from it, its clients' requests
+    /// succeed. In an election, its nodes agree on a leader among themselves.
+    #[always("majority-progress", only_claimed)]
+    MajorityProgress,
+    /// While one node is down or cut off, every acknowledged write can be read from the others.
+    #[always("survives-node-loss", only_claimed)]
+    SurvivesNodeLoss,
+    /// The invariants that your program defines hold after every event.
+    #[always("own-invariants", only_claimed)]
+    OwnInvariants,
 }

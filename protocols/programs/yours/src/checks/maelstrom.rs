@@ -20,16 +20,16 @@ const MAX_BACKLOG: u64 = 8;
 
 /// When the final reads start, or `None` if the run is not a test like Maelstrom's.
 pub fn final_reads_start(settings: &Settings) -> Option<Time> {
-    is_selected(settings).then(|| WORKLOAD_START + settings.more().time_limit + settings.settle)
+    is_selected(settings).then(|| WORKLOAD_START + settings.time_limit + settings.settle)
 }
 
 pub(crate) fn is_selected(settings: &Settings) -> bool {
-    settings.more().time_limit > Span::ZERO && settings.program.external.is_some()
+    settings.time_limit > Span::ZERO && settings.program.external.is_some()
 }
 
 fn server_latency(settings: &Settings) -> LatencyModel {
     let (min, max) = (settings.latency_min, settings.latency_max.max(settings.latency_min));
-    match settings.more().exponential_latency {
+    match settings.exponential_latency {
         true => LatencyModel::Exponential { min, mean: Span((max.0 - min.0) / 2) },
         false => LatencyModel::Uniform(min, max),
     }
@@ -90,21 +90,20 @@ pub(crate) struct TimedClient {
 impl TimedClient {
     pub fn start(context: &Context<'_>) -> Option<Box<Self>> {
         let settings = Some(context.settings()).filter(|settings| is_selected(settings))?;
-        let (workload, more, index) =
-            (settings.workload.workload(), settings.more(), context.me().number() - 1);
+        let workload = settings.workload.workload();
+        let index = context.me().number() - 1;
         let usual = WorkloadOptions::maelstrom_default_for(workload);
         let or = |chosen, usual| if chosen == 0 { usual } else { chosen };
         let options = WorkloadOptions {
-            keys: or(more.key_count, usual.keys),
-            writes: or(more.max_writes_per_key, usual.writes),
-            steps: or(more.max_txn_length, usual.steps),
+            keys: or(settings.key_count, usual.keys),
+            writes: or(settings.max_writes_per_key, usual.writes),
+            steps: or(settings.max_txn_length, usual.steps),
         };
         let offset = match index < settings.clients {
-            true => {
-                Span(settings.think.0 * u64::from(index) / u64::from(settings.clients)).min(more.time_limit)
-            }
+            true => Span(settings.think.0 * u64::from(index) / u64::from(settings.clients))
+                .min(settings.time_limit),
             // This client only makes final reads.
-            false => more.time_limit,
+            false => settings.time_limit,
         };
         Some(Box::new(Self {
             client: MaelstromClient::new(workload, index, settings.clients, options),
@@ -121,7 +120,7 @@ impl TimedClient {
         if self.commit.is_some() {
             return self.commit.take();
         }
-        if (WORKLOAD_START + settings.more().time_limit..final_reads).contains(&now) {
+        if (WORKLOAD_START + settings.time_limit..final_reads).contains(&now) {
             self.due = final_reads;
         }
         if now < self.due {

@@ -1,6 +1,7 @@
 //! Checks that a connected majority keeps serving its clients, from their requests and the responses that they receive.
 
 use super::requirements::Requirement;
+use crate::checks::invariants::Invariant;
 use crate::settings::Settings;
 use serde_json::Value as Json;
 use sim::kit::join_as_prose_list;
@@ -142,7 +143,7 @@ impl MajorityMonitor {
         }
         let problem = problem(*count);
         let own_node = crate::actors::client::node_of(client, self.node_count);
-        report.violation_if(self.checks_progress, Requirement::MajorityProgress, || {
+        report.violation_if(self.checks_progress, Invariant::MajorityProgress, || {
             format!(
                 "{} have been a connected majority since {since}, but {problem}",
                 join_as_prose_list(self.nodes())
@@ -154,7 +155,7 @@ impl MajorityMonitor {
             self.lost_node(client).filter(|_| matches!(request.function, "read" | "poll" | "txn"))
         {
             report.violation(
-                Requirement::SurvivesNodeLoss,
+                Invariant::SurvivesNodeLoss,
                 format!("the data cannot be read without {node}: {problem}"),
             );
             report.concerns(&[client, own_node, node]);

@@ -206,7 +206,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
             elections: ElectionMonitor::new(settings),
             failure_streak_by_request_type: SortedMap::new(),
             registers: KnownRegisters::default(),
-            written_keys: settings.more().replicate_writes.then(WrittenKeys::default),
+            written_keys: settings.replicate_writes.then(WrittenKeys::default),
             readable_writes: (settings.consistency == ConsistencyModel::ReadUncommitted)
                 .then(WrittenKeys::default),
             log_checker: KafkaLogChecker::default(),
@@ -431,7 +431,7 @@ impl Convergence {
     fn report_wrong_read(self, invariant: Invariant, sentence: String, report: &mut MonitorReport) {
         match self.lost_node {
             Some(node) => {
-                report.violation(Requirement::SurvivesNodeLoss, format!("without {node}, {sentence}"))
+                report.violation(Invariant::SurvivesNodeLoss, format!("without {node}, {sentence}"))
             }
             None => report.violation(invariant, sentence),
         }
@@ -464,7 +464,7 @@ impl Monitor {
     pub(crate) fn report_own_failure(&self, failure: Failure, node: ActorId, report: &mut MonitorReport) {
         match &self.algorithm {
             Some(algorithm) => algorithm.report_failure(failure, node, report),
-            None => failure.report(Requirement::OwnInvariants, node, report),
+            None => failure.report(Invariant::OwnInvariants, node, report),
         }
     }
 
@@ -494,7 +494,7 @@ impl Monitor {
                 format!("The invariants have not run since one of them failed at {at}. Fix that first.");
             self.doubts.push(match &self.algorithm {
                 Some(algorithm) => Doubt::unchecked(algorithm.own_invariants_index(), reason),
-                None => Doubt::unchecked(Requirement::OwnInvariants, reason),
+                None => Doubt::unchecked(Invariant::OwnInvariants, reason),
             });
             0
         })

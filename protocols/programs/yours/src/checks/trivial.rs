@@ -11,7 +11,7 @@ const SINGLE_COPY_SET: &str = include_str!("../programs/single-copy.rhai");
 pub(crate) fn programs(settings: &Settings) -> Vec<TrivialProgram> {
     let (workload, is_cluster) = (settings.workload, settings.nodes > 1);
     let more_load = "Turn on “load” and make the run longer with “for:”";
-    let blank = match settings.more().language {
+    let blank = match settings.language {
         BuiltInLanguage::Rhai => "fn request(r) {\n    // Respond with reply(r, #{ … }).\n}\n",
         BuiltInLanguage::Python => {
             "class Node:\n    def request(self, r: dict) -> None:\n        pass  # Respond with reply(r, {…}).\n"

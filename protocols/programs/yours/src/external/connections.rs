@@ -9,7 +9,7 @@ use crate::Context;
 
 /// How messages travel between the nodes of an external program.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, sim::Choice)]
-pub(crate) enum Transport {
+pub enum Transport {
     #[default]
     Datagram,
     Tcp,

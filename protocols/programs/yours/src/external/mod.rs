@@ -110,7 +110,7 @@ pub fn is_program_missing(source: &ProgramSource) -> bool {
 
 /// Which of a recording's two builds the nodes run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, sim::Choice)]
-pub(crate) enum Build {
+pub enum Build {
     #[default]
     Original,
     Fixed,

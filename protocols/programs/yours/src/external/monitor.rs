@@ -1,7 +1,7 @@
 //! Turns an external program's reports into violations of named guarantees.
 
 use super::raft::RaftChecker;
-use crate::checks::requirements::Requirement;
+use crate::checks::invariants::Invariant;
 use crate::settings::Settings;
 use crate::{Actor, Fact};
 use sim::prelude::*;
@@ -56,7 +56,7 @@ impl ReportMonitor {
 
     pub fn doubt(&self) -> Option<Doubt> {
         let reason = self.skipped_check.as_deref().map(str::to_owned).or_else(|| self.raft_doubt())?;
-        Some(Doubt::unchecked(Requirement::OwnInvariants, reason))
+        Some(Doubt::unchecked(Invariant::OwnInvariants, reason))
     }
 
     /// Why `check raft` may have missed a violation, if the program has asked for that check.
@@ -93,9 +93,7 @@ impl ReportMonitor {
     fn violate(&mut self, node: ActorId, name: &str, text: &str, report: &mut MonitorReport) {
         self.has_violation = true;
         let separator = if text.is_empty() { "" } else { ": " };
-        report.violation(
-            Requirement::OwnInvariants,
-            format!("“{name}” is violated at {node}{separator}{text}"),
-        );
+        report
+            .violation(Invariant::OwnInvariants, format!("“{name}” is violated at {node}{separator}{text}"));
     }
 }

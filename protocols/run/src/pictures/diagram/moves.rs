@@ -25,10 +25,10 @@ impl Spells {
         let mut spells: Vec<Range<EventId>> = Vec::new();
         let commands = trace.timeline.marks.iter().take_while(|command| command.event < end);
         for command in commands
-            .filter(|command| &*command.word == sim::command::moves::KEYWORD && !command.nothing_to_do)
+            .filter(|command| matches!(command.command, Some(Command::Moves(_))) && !command.nothing_to_do)
         {
             let open = spells.last_mut().filter(|spell| spell.end == Self::OPEN);
-            match (command.command().as_ref().and_then(ModeCommand::of), open) {
+            match (command.command.as_ref().and_then(ModeCommand::of), open) {
                 (Some(ModeCommand::On { .. }), None) => spells.push(command.event..Self::OPEN),
                 (Some(ModeCommand::Off), Some(open)) => open.end = command.event,
                 _ => {}
@@ -71,7 +71,7 @@ pub(super) fn notes(source: &Source<'_>) -> Vec<(EventId, String)> {
 
     let mut notes = Vec::new();
     for command in trace.timeline.marks.iter().filter(|command| is_wanted(command.event)) {
-        let Some(Command::Fire { timer, .. }) = command.command() else { continue };
+        let Some(Command::Fire { timer, .. }) = command.command.as_ref() else { continue };
         let of_move = (command.event.0 + 1..source.window.end.0).map(EventId);
         let mut of_move = of_move.take_while(|event| !is_move_between(source, command.event, *event));
         let is_timer = |event: &EventId| {

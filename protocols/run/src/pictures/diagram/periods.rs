@@ -6,7 +6,7 @@ use sim::command::{Command, LinkSelector};
 use sim::ids::{ActorId, EventId};
 use sim::names::NameKind;
 use sim::trace::FactRecord;
-use sim::trace::timeline_data::{ExecutedCommand, MessageOutcome, TimelineActorState, Value};
+use sim::trace::timeline_data::{MessageOutcome, TimelineActorState, Value};
 use sim::view::ActiveFault;
 
 use super::replay::FaultPeriod;
@@ -205,7 +205,7 @@ fn lanes_of_links(diagram: &MessageDiagram, fault: &ActiveFault) -> Option<(usiz
 
 fn congestion_label(source: &Source<'_>, period: &FaultPeriod) -> String {
     let started_by = source.trace.timeline.marks.iter().find(|command| Some(command.event) == period.start);
-    match started_by.and_then(ExecutedCommand::command) {
+    match started_by.and_then(|mark| mark.command.as_ref()) {
         Some(Command::Link { links: LinkSelector::All, quality: Some(quality), .. })
             if let Some(delay) = quality.delay
                 && quality.loss.is_none() =>

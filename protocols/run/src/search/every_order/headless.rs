@@ -66,12 +66,10 @@ pub fn check_run(
 /// Fails if the starting position is not the one that the run's commands describe, as after a mistyped move.
 fn ensure_commands_took_effect(start: &Playback) -> Result<(), Refusal> {
     // Asking for a setting or a mode that the run already has does no harm.
-    let is_harmless = |command: Command| {
-        matches!(command, Command::Set { .. })
-            || matches!(ModeCommand::of(&command), Some(ModeCommand::On(_)))
-    };
+    let is_harmless =
+        |command: &Command| matches!(command, Command::Set { .. } | Command::Moves(ModeCommand::On(_)));
     let was_skipped = |mark: &&ExecutedCommand| {
-        mark.nothing_to_do && !mark.by_chaos && !mark.command().is_some_and(is_harmless)
+        mark.nothing_to_do && !mark.by_chaos && !mark.command.as_ref().is_some_and(is_harmless)
     };
     let Some(mark) = start.timeline().marks.iter().find(was_skipped) else { return Ok(()) };
 

@@ -43,7 +43,7 @@ pub fn moves_between(playback: &Playback, since: EventId) -> Vec<Command> {
     let events = since..playback.shown_event_count();
     let marks =
         playback.timeline().marks.iter().filter(|mark| events.contains(&mark.event) && !mark.nothing_to_do);
-    marks.filter_map(|mark| mark.command()).collect()
+    marks.filter_map(|mark| mark.command.clone()).collect()
 }
 
 /// The coarsest moves that can show what `scope` allows. What a crash loses depends on which syncs have finished.

@@ -186,7 +186,7 @@ fn boot_granularity(start: &Playback) -> Option<Granularity> {
     marks.clone().next().filter(|entry| entry.at == Time::ZERO || entry.event.0 <= start_count)?;
 
     // Any other command gives `None`, which is the minimum.
-    let granularities = marks.map(|mark| match ModeCommand::of(&mark.command()?)? {
+    let granularities = marks.map(|mark| match ModeCommand::of(mark.command.as_ref()?)? {
         ModeCommand::On(granularity) => Some(granularity),
         ModeCommand::Off | ModeCommand::Sync(_) => None,
     });

@@ -4,6 +4,7 @@ use super::{played, troubled};
 use proptest::prelude::*;
 use run::Playback;
 use run::explain::causal_cone::{self, CausalCone, CausalRelation};
+use sim::Command;
 use sim::EventId;
 use sim::trace::EventKind;
 use sim::trace::timeline_data::MessageOutcome;
@@ -72,7 +73,8 @@ fn a_grown_cone_equals_one_from_the_whole_trace() {
 fn a_restart_comes_from_its_command() {
     let playback = troubled();
     let trace = playback.trace();
-    let restart = trace.timeline.marks.iter().find(|mark| &*mark.word == "restart").unwrap();
+    let restart =
+        trace.timeline.marks.iter().find(|mark| matches!(mark.command, Some(Command::Restart(_)))).unwrap();
     let mut events = trace.events.iter().zip(0..).skip(restart.event.0 as usize);
     let (record, start) = events.find(|(record, _)| record.kind == EventKind::ActorStarted).unwrap();
     let causes = causal_cone::direct_causes(trace, EventId(start), record);

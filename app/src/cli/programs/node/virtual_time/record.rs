@@ -20,7 +20,7 @@ pub(super) fn judge(test: &Test, execution: &RunExecution, document: &JsonReport
     let index =
         |actor: ActorId| u32::from(actor.number() - 1 + if actor.is_node() { 0 } else { settings.nodes });
     let clients = (1..=settings.total_clients()).map(|number| ActorId::client(number).to_string()).collect();
-    let services = settings.services.iter().map(|name| (*name).to_owned()).collect();
+    let services = settings.used_services.iter().map(|name| (*name).to_owned()).collect();
     let mut record =
         SimulatedRun::new(&test.config, (clients, services), &test.faults, document.report.virtual_ns);
     let (mut requests, final_reads) = (BTreeMap::new(), maelstrom::final_reads_start(settings));
@@ -98,8 +98,10 @@ pub(super) fn print_logs(args: &NodeArgs, test: &Test, trace: &Trace, out: &mut 
     let name = |actor: ActorId| {
         let service =
             actor.number().checked_sub(test.settings.total_clients() + 1).filter(|_| actor.is_client());
-        service
-            .map_or_else(|| actor.to_string(), |index| test.settings.services[usize::from(index)].to_owned())
+        service.map_or_else(
+            || actor.to_string(),
+            |index| test.settings.used_services[usize::from(index)].to_owned(),
+        )
     };
     let mut lines = Vec::new();
     for (at, node, fact) in trace.facts_of_type::<Fact>().take_while(|_| args.log_stderr) {

@@ -137,11 +137,15 @@ fn most_telling_number(progress: &[SlotProgress<'_>]) -> SequenceNumber {
 fn is_byzantine_at(past: &TraceSoFar<'_>, replica: ActorId, at: Time) -> bool {
     let marks = &past.trace().timeline.marks;
     let count = marks.partition_point(|mark| mark.event < past.next_event_id() && mark.at <= at);
-    let recent = marks[..count].iter().rev().take(100).take_while(|mark| &*mark.text != "heal");
-    let mut lies = recent.filter(|mark| &*mark.word == "lie");
-    let is_lying = lies.find_map(|mark| match mark.command()? {
-        Command::Byzantine { who: ActorSelector::Actor(who), how, span, .. } if who == replica => {
-            Some(&*how != "off" && span.is_none_or(|span| at <= mark.at + span))
+    let recent = marks[..count]
+        .iter()
+        .rev()
+        .take(100)
+        .take_while(|mark| mark.command != Some(Command::Heal(Vec::new())));
+    let mut lies = recent.filter(|mark| matches!(mark.command, Some(Command::Byzantine { .. })));
+    let is_lying = lies.find_map(|mark| match mark.command.as_ref()? {
+        Command::Byzantine { who: ActorSelector::Actor(who), how, span, .. } if *who == replica => {
+            Some(&**how != "off" && span.is_none_or(|span| at <= mark.at + span))
         }
         _ => None,
     });

@@ -62,4 +62,7 @@ pub enum Invariant {
     /// A client gives up on a request without knowing whether it took effect.
     #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
     SometimesClientGivesUp,
+    /// A leader confirms a read only with replies to heartbeats that it sent after the read arrived (Ongaro 2014, §6.4).
+    #[always("fresh-read-confirmations")]
+    FreshReadConfirmations,
 }

@@ -4,14 +4,6 @@ use super::invariants::Invariant;
 use crate::raft::node::{RaftNode, Role};
 use sim::prelude::*;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
-#[continues(Invariant)]
-pub(crate) enum Premise {
-    /// A leader confirms a read only with replies to heartbeats that it sent after the read arrived (Ongaro 2014, §6.4).
-    #[always("fresh-read-confirmations")]
-    FreshReadConfirmations,
-}
-
 /// A heartbeat round as a violation's subject. The field has the same name as in the messages.
 #[derive(Serialize)]
 struct HeartbeatRound {
@@ -27,7 +19,7 @@ pub(crate) fn check(id: ActorId, node: &RaftNode, report: &mut MonitorReport) {
     {
         let (answered, sent) = (progress.round, leader.round);
         report.violation(
-            Premise::FreshReadConfirmations,
+            Invariant::FreshReadConfirmations,
             format!("{id} counts {follower} as having answered heartbeat round {answered}, but has sent only {sent} in this term"),
         );
         report.concerns(&(id, follower, HeartbeatRound { round: answered }));

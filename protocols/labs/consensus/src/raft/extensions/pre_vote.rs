@@ -8,7 +8,7 @@
 use crate::raft::display::narrate;
 use crate::raft::election::ElectionCause;
 use crate::raft::node::{Role, VoteTally};
-use crate::raft::{BecameFollowerReason, Context, EntryId, Fact, MessageBody, MorePotholes, RaftNode, Term};
+use crate::raft::{BecameFollowerReason, Context, EntryId, Fact, MessageBody, RaftNode, Term};
 use sim::prelude::*;
 
 impl RaftNode {
@@ -39,7 +39,7 @@ impl RaftNode {
         let (own_term, own_last) = (self.term(), self.last_entry_id());
         let heard = self.has_recent_leader_contact(context);
         // Pothole: `vote_ignores_log` accepts any log.
-        let is_log_acceptable = last >= own_last || context.more_potholes::<MorePotholes>().vote_ignores_log;
+        let is_log_acceptable = last >= own_last || context.settings().potholes.vote_ignores_log;
         let granted = term >= own_term && is_log_acceptable && !heard;
         context.rule("pre-vote", narrate::answers_pre_vote(self, from, term, last, heard, granted));
         // A pre-vote binds nobody, so nothing is persisted, and several nodes may be granted one.

@@ -78,10 +78,11 @@ fn slowdown(past: &TraceSoFar<'_>, worker: ActorId, at: Time) -> u64 {
     let count = commands.partition_point(|mark| mark.event < past.next_event_id() && mark.at <= at);
     let recent = commands[..count].iter().rev().take(MAX_SEARCHED_COMMANDS);
 
-    let mut relevant = recent.filter(|mark| matches!(&*mark.word, "slow" | "heal"));
-    let factor = relevant.find_map(|mark| match mark.command()? {
+    let mut relevant =
+        recent.filter(|mark| matches!(mark.command, Some(Command::Slow { .. } | Command::Heal(_))));
+    let factor = relevant.find_map(|mark| match mark.command.as_ref()? {
         Command::Slow { who, factor, span } if who.actor() == Some(worker) => {
-            span.is_none_or(|span| at <= mark.at + span).then_some(factor)
+            span.is_none_or(|span| at <= mark.at + span).then_some(*factor)
         }
         Command::Heal(nodes) if nodes.is_empty() || nodes.iter().any(|who| who.actor() == Some(worker)) => {
             Some(1)

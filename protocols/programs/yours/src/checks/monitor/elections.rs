@@ -29,7 +29,7 @@ impl ElectionMonitor {
         };
         let invariant =
             lab.invariants().iter().position(|it| it.name == Invariant::OneLeaderPerTerm.name())?;
-        settings.more().election_safety.then(|| Self {
+        settings.election_safety.then(|| Self {
             invariant,
             groups: Arc::new(crate::actors::groups::electorates(settings)),
             winners: SortedMap::new(),

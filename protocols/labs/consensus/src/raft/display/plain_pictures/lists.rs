@@ -130,9 +130,9 @@ fn server_heading(past: &TraceSoFar<'_>, server: ActorId, is_up: bool, is_about_
 /// The event in which the server's disk was last replaced by an empty one.
 fn last_wipe(past: &TraceSoFar<'_>, server: ActorId) -> Option<EventId> {
     let recent = super::recent_commands(past, MAX_SCANNED_ITEMS);
-    let wipe = recent.filter(|command| &*command.word == "disk").find(|command| {
+    let wipe = recent.filter(|command| matches!(command.command, Some(Command::Disk { .. }))).find(|command| {
         matches!(
-            command.command(),
+            command.command.as_ref(),
             Some(Command::Disk { who, change: DiskFaultOrRepair::Wipe, .. }) if who.actor() == Some(server)
         )
     });

@@ -51,11 +51,14 @@ pub(super) fn panel(cluster: &Cluster<'_, RaftStore>, past: &TraceSoFar<'_>) -> 
 
 /// A lane with the periods in which links delay messages and the time since the last, or `None` if there are none.
 fn network_lane(past: &TraceSoFar<'_>, (start, _): Period) -> Option<Lane> {
-    let delay_of = |executed: &ExecutedCommand| match executed.command()? {
-        Command::Link { quality, span, .. } => Some((executed.at, executed.at + span?, quality?.delay?)),
+    let delay_of = |executed: &ExecutedCommand| match executed.command.as_ref()? {
+        Command::Link { quality, span, .. } => {
+            Some((executed.at, executed.at + (*span)?, quality.as_ref()?.delay?))
+        }
         _ => None,
     };
-    let recent = super::recent_commands(past, MAX_BARS).filter(|command| &*command.word == "link");
+    let recent = super::recent_commands(past, MAX_BARS)
+        .filter(|command| matches!(command.command, Some(Command::Link { .. })));
 
     let mut lane = Lane::new(DiagramItem::new("network", ItemStyle::Plain));
     for (from, to, delay) in recent.filter_map(delay_of).filter(|(_, to, _)| *to > start) {

@@ -15,9 +15,19 @@ pub(super) fn latest_partition(
     let commands = &past.trace().timeline.marks;
     let so_far = &commands[..commands.partition_point(|command| command.event < past.next_event_id())];
     let mut recent = so_far.iter().rev().take(TraceSoFar::MAX_TRACE_RECORDS_PER_LOOKUP);
-    let latest =
-        recent.find(|command| !command.nothing_to_do && matches!(&*command.word, "cut" | "mend" | "heal"))?;
-    let Command::Partition { groups, span } = latest.command()? else { return None };
+    let latest = recent.find(|command| {
+        !command.nothing_to_do
+            && matches!(
+                command.command,
+                Some(
+                    Command::Partition { .. }
+                        | Command::PartitionOneWay { .. }
+                        | Command::Reconnect(_)
+                        | Command::Heal(_)
+                )
+            )
+    })?;
+    let Command::Partition { groups, span } = latest.command.as_ref()? else { return None };
     if span.is_some_and(|span| latest.at + span <= past.now()) {
         return None;
     }

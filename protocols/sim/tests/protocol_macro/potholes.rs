@@ -1,4 +1,4 @@
-//! Potholes that a lab gains through `#[more(..)]`. `app/tests/own_lab` tries the same lab in the window and on the command line.
+//! A lab's potholes. `app/tests/own_lab` tries the same lab in the window and on the command line.
 
 use super::extended::{Extended, LAB, Potholes};
 use crate::support::{Run, setup};
@@ -14,23 +14,23 @@ fn reads(run: Run<Extended>) -> Vec<Value> {
 }
 
 #[test]
-fn an_added_pothole_is_listed_last_and_needs_no_field() {
+fn potholes_are_listed_in_the_order_of_their_fields() {
     let ids = ["discard_writes", "read_from_backup"];
     assert_eq!(Vec::from_iter(LAB.potholes().iter().map(|pothole| pothole.id)), ids);
     assert_eq!(Vec::from_iter(LAB.parameters().iter().map(|parameter| parameter.id)), ids);
     let parameters = setup::<Extended>(1, &["read_from_backup=on"], &[]).parameters;
-    let Potholes { discard_writes } = Potholes::read(&parameters);
-    assert!(!discard_writes);
+    let Potholes { discard_writes, read_from_backup } = Potholes::read(&parameters);
+    assert!(!discard_writes && read_from_backup);
 }
 
 #[test]
-fn an_added_pothole_is_off_until_it_is_set() {
+fn a_pothole_is_off_until_it_is_set() {
     assert_eq!(reads(Run::new(&[], &[PARTITION])), [1, 3, 5].map(Value::Int));
     assert_eq!(reads(Run::new(&["read_from_backup=on"], &[PARTITION])), [Value::Nil, Value::Nil, Value::Nil]);
 }
 
 #[test]
-fn an_added_pothole_can_be_switched_during_a_run_and_rewound() {
+fn a_pothole_can_be_switched_during_a_run_and_rewound() {
     let commands = [PARTITION, "250ms set read_from_backup=on", "450ms set read_from_backup=off"];
     let run = Run::<Extended>::new(&[], &commands).after(350);
     let checkpoint = Run { world: run.world.clone(), trace: run.trace.clone() };
