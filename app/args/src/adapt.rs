@@ -1,10 +1,10 @@
-//! The options of `potholes adapt`. [`CliCommand`](crate::CliCommand) is exhaustive, so they are read from clap's matches.
+//! The options of `potholes adapt`.
 
 use std::path::PathBuf;
 
-use clap::{ArgMatches, CommandFactory, FromArgMatches, Parser};
+use clap::Args;
 
-const NODE_OPTIONS_HELP: &str = "\
+pub(crate) const NODE_OPTIONS_HELP: &str = "\
 Node options:
   -field VARIABLE=FIELD   Correct a match, as in -field commit=log.committed or -field match=none
   -ignore RULE            Do not check a rule, such as match-index
@@ -14,12 +14,7 @@ Node options:
 Example:
   potholes adapt ./6.5840 -- -snapshot-every 0";
 
-/// Build a node from the Raft that you wrote for MIT 6.5840 or 6.824 (2020 to 2026).
-///
-/// The node shows your Raft's state and checks the paper's rules. Your files are not changed. This needs Go 1.22 or later,
-/// and runs your code once to find its variables.
-#[derive(Debug, Parser)]
-#[command(name = "adapt", after_help = NODE_OPTIONS_HELP)]
+#[derive(Debug, Args)]
 pub struct AdaptArgs {
     /// The folder that holds your labs, or your Raft's own folder.
     #[arg(value_name = "CHECKOUT", default_value = ".")]
@@ -33,15 +28,4 @@ pub struct AdaptArgs {
     /// Options to build into the node.
     #[arg(last = true, value_name = "NODE OPTION")]
     pub node_options: Vec<String>,
-}
-
-impl AdaptArgs {
-    /// Reads the options from a whole command line, if the command is `adapt`.
-    pub fn read(matches: &ArgMatches) -> Option<Self> {
-        Self::from_arg_matches(matches.subcommand_matches("adapt")?).ok()
-    }
-}
-
-pub(crate) fn command() -> clap::Command {
-    AdaptArgs::command()
 }

@@ -1,10 +1,45 @@
-//! The options for running a class. [`GradeArgs`](crate::GradeArgs) and [`CliCommand`](crate::CliCommand) are exhaustive, so
-//! these are read from clap's matches instead.
+//! The arguments of `potholes grade`.
 
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
-use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
+use clap::Args;
+
+use crate::{ProgramOptions, parse_byte_size};
+
+#[derive(Debug, Args)]
+pub struct GradeArgs {
+    /// Grade against this assignment file, ignoring any task or goal in the submitted links.
+    #[arg(long, value_name = "FILE")]
+    pub assignment: Option<PathBuf>,
+    /// The submissions to grade. Each can be a link, a file that contains a link, a program (.py, .rhai or .wasm), a
+    /// program's folder, or a folder or zip file of these.
+    #[arg(value_name = "SUBMISSION", required_unless_present = "bin", conflicts_with = "bin")]
+    pub handed_in: Vec<String>,
+    #[command(flatten)]
+    pub program: ProgramOptions,
+    /// Print one JSON document per line.
+    #[arg(long)]
+    pub json: bool,
+    /// Print a CSV table for a spreadsheet.
+    #[arg(long, conflicts_with = "json")]
+    pub csv: bool,
+    /// Treat the arguments as one student's submission, and also write Gradescope's results.json to this file.
+    #[arg(long, value_name = "FILE", requires = "assignment")]
+    pub gradescope: Option<PathBuf>,
+    /// The points for full marks, such as 10 or 2.5 [default: the assignment's `points:`, or 100]
+    #[arg(long, value_name = "N", value_parser = parse_points)]
+    pub points: Option<f64>,
+    /// CPU time limit per submission. A submission that exceeds it is reported as "undecided". The default rises to
+    /// 200 s per named test. With --gradescope, the limit is on elapsed time, and is 480 s by default [default: 600]
+    #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u32).range(1..))]
+    pub time_limit: Option<u32>,
+    /// Memory limit per submission. Up to --jobs submissions are graded at a time. With --gradescope, the default is 600MB [default: 900MB]
+    #[arg(long, value_name = "SIZE", value_parser = parse_byte_size)]
+    pub memory_limit: Option<u64>,
+    #[command(flatten)]
+    pub class: ClassOptions,
+}
 
 /// The options of `potholes grade` that concern students and their marks.
 #[derive(Debug, Default, Args)]
@@ -42,15 +77,6 @@ pub struct ClassOptions {
     /// Number of submissions to grade in parallel [default: the number of CPU cores]
     #[arg(long, value_name = "N")]
     pub jobs: Option<NonZeroUsize>,
-    /// Whether `--time-limit` was given.
-    #[arg(skip)]
-    pub has_time_limit: bool,
-    /// Whether `--memory-limit` was given.
-    #[arg(skip)]
-    pub has_memory_limit: bool,
-    /// The exact value of `--points`, if it was given.
-    #[arg(skip)]
-    pub points: Option<f64>,
 }
 
 /// One of `count` equal parts of the submissions.
@@ -68,57 +94,7 @@ fn parse_shard(text: &str) -> Result<Shard, String> {
     shard.ok_or_else(|| "shards are numbered from 0, so eight of them are 0/8 to 7/8".to_owned())
 }
 
-impl ClassOptions {
-    pub(crate) fn arguments() -> Vec<Arg> {
-        Self::augment_args(Command::new("grade")).get_arguments().cloned().collect()
-    }
-
-    /// Reads the options from a whole command line. They have their defaults unless the command is `grade`.
-    pub fn read(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        let Some(grade) = matches.subcommand_matches("grade") else { return Ok(Self::default()) };
-        let is_given = |id: &str| grade.value_source(id) == Some(clap::parser::ValueSource::CommandLine);
-        let points = grade
-            .get_raw("points")
-            .filter(|_| is_given("points"))
-            .and_then(|mut raw| raw.next()?.to_str()?.parse().ok());
-        Ok(Self {
-            points,
-            has_time_limit: is_given("time_limit"),
-            has_memory_limit: is_given("memory_limit"),
-            ..Self::from_arg_matches(grade)?
-        })
-    }
-}
-
-/// Validates `--points`, and rounds it for [`GradeArgs::points`](crate::GradeArgs::points).
-pub(crate) fn parse_rounded_points(text: &str) -> Result<u32, String> {
-    let points = text.parse::<f64>().ok().filter(|points| (0.0..=f64::from(u32::MAX)).contains(points));
-    points.map(|points| points.round() as u32).ok_or_else(|| "use a number such as 10 or 2.5".to_owned())
-}
-
-pub(crate) fn assignments_command() -> Command {
-    let folder =
-        Arg::new("folder").value_name("FOLDER").required(true).value_parser(clap::value_parser!(PathBuf));
-    Command::new("assignments")
-        .about("Write the core course's twelve weekly assignments, with their solutions, for a lecturer")
-        .arg(folder.help("The folder to write them to. Existing files are kept"))
-}
-
-/// The folder of `potholes assignments`, if that is the command.
-pub fn assignments_folder(matches: &ArgMatches) -> Option<PathBuf> {
-    matches.subcommand_matches("assignments")?.get_one("folder").cloned()
-}
-
-pub(crate) fn variant_command() -> Command {
-    let file = Arg::new("file").value_name("FILE").required(true).value_parser(clap::value_parser!(PathBuf));
-    Command::new("variant")
-        .about("Print one student's variant of an assignment, with its solution")
-        .arg(file.help("Your assignment file"))
-        .arg(Arg::new("student").value_name("ID").required(true).help("The ID that the student enters"))
-}
-
-/// The file and the student's ID of `potholes variant`, if that is the command.
-pub fn variant_request(matches: &ArgMatches) -> Option<(&PathBuf, &String)> {
-    let variant = matches.subcommand_matches("variant")?;
-    Some((variant.get_one("file")?, variant.get_one("student")?))
+fn parse_points(text: &str) -> Result<f64, &'static str> {
+    let points = text.parse().ok().filter(|points| (0.0..=f64::from(u32::MAX)).contains(points));
+    points.ok_or("use a number such as 10 or 2.5")
 }

@@ -2,13 +2,11 @@
 
 use std::path::PathBuf;
 
-use clap::{ArgMatches, Args, Command, FromArgMatches};
+use clap::Args;
 
 use crate::{RunSelectionArgs, parse_byte_size};
 
-const NAME: &str = "every-order";
-const ABOUT: &str = "Check every order of messages, timers and faults for a few requests to a Python program";
-const NOTES: &str = "\
+pub(crate) const NOTES: &str = "\
 The check starts after the run's last command, or at the very start if there is none. It covers
 safety guarantees only. Ctrl-C stops it and prints what it has found.
 
@@ -55,15 +53,4 @@ pub struct EveryOrderArgs {
     /// Print the result as JSON.
     #[arg(long)]
     pub json: bool,
-}
-
-impl EveryOrderArgs {
-    /// The arguments, if `every-order` is the command.
-    pub fn read(matches: &ArgMatches) -> Option<Self> {
-        Self::from_arg_matches(matches.subcommand_matches(NAME)?).ok()
-    }
-}
-
-pub(crate) fn command() -> Command {
-    EveryOrderArgs::augment_args(Command::new(NAME)).about(ABOUT).long_about(None).after_help(NOTES)
 }

@@ -1,12 +1,9 @@
 //! The arguments of `potholes hint`.
 
 use crate::RunSelectionArgs;
-use clap::{ArgMatches, Args, Command, FromArgMatches};
+use clap::Args;
 
-const NAME: &str = "hint";
-const ABOUT: &str =
-    "Help to find the faulty line of your own Python or Rhai program, without showing the repair";
-const EXAMPLE: &str = "\
+pub(crate) const EXAMPLE: &str = "\
 If the run does not fail, it first searches for one that does, as `potholes break` would.
 
 Example:
@@ -22,15 +19,4 @@ pub struct HintArgs {
     /// Print the result as JSON.
     #[arg(long)]
     pub json: bool,
-}
-
-impl HintArgs {
-    /// The arguments, if `hint` is the command.
-    pub fn read(matches: &ArgMatches) -> Option<Self> {
-        Self::from_arg_matches(matches.subcommand_matches(NAME)?).ok()
-    }
-}
-
-pub(crate) fn command() -> Command {
-    HintArgs::augment_args(Command::new(NAME)).about(ABOUT).long_about(None).after_help(EXAMPLE)
 }

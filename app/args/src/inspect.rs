@@ -1,10 +1,9 @@
-//! The options of `potholes replay` that look inside a run. [`CliCommand`](crate::CliCommand) is exhaustive, so they are read
-//! from clap's matches instead.
+//! The options of `potholes replay` that look inside a run.
 
-use clap::{Arg, ArgGroup, ArgMatches, Args, Command, FromArgMatches};
+use clap::{ArgGroup, Args};
 
 #[derive(Debug, Default, Args)]
-#[command(next_help_heading = "Debugging")]
+#[command(next_help_heading = "Debugging", group = ArgGroup::new("inspection").args(["watch", "state_at"]).multiple(true))]
 pub struct InspectOptions {
     /// List every change of an expression's value, such as self.commit_index. For a Python program it can be any Python
     /// expression, and otherwise it is a path, such as self.log[3].term or disk.term. Can be repeated.
@@ -20,18 +19,7 @@ pub struct InspectOptions {
 }
 
 impl InspectOptions {
-    pub(crate) fn arguments() -> Vec<Arg> {
-        Self::augment_args(Command::new("replay")).get_arguments().cloned().collect()
-    }
-
-    /// The options that ask a question.
-    pub(crate) fn group() -> ArgGroup {
-        ArgGroup::new("inspection").args(["watch", "state_at"]).multiple(true)
-    }
-
-    /// Reads the options from a whole command line. Returns `None` unless it is a `replay` that asks a question.
-    pub fn read(matches: &ArgMatches) -> Option<Self> {
-        let options = Self::from_arg_matches(matches.subcommand_matches("replay")?).ok()?;
-        (!options.watch.is_empty() || options.state_at.is_some()).then_some(options)
+    pub fn has_question(&self) -> bool {
+        !self.watch.is_empty() || self.state_at.is_some()
     }
 }

@@ -1,9 +1,6 @@
 //! The commands and their options. The doc comments here are the text of `--help`.
 //!
-//! This crate is internal to Potholes, and a lab does not need it. `potholes::main_with_labs` gives your lab the whole command line.
-//!
-//! This is a separate crate because the parser that clap generates is large and runs only once. The `dev` profile optimises
-//! the app, but need not optimise this. It is an implementation detail of `potholes`, with no stable API.
+//! This is a separate crate because the parser that clap generates is large and runs only once. It needs no optimising.
 
 pub mod adapt;
 pub mod class;
@@ -21,12 +18,13 @@ use clap::builder::ArgPredicate;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Args, Parser, Subcommand};
 
+pub use class::GradeArgs;
 pub use node::{NodeArgs, restore_double_hyphens};
 
 /// Learn distributed systems by breaking them. Run without a command to open the desktop app.
 #[derive(Debug, Parser)]
 #[command(name = "potholes", version = version::VERSION_TEXT.as_str(), long_about = None, args_conflicts_with_subcommands = true,
-    max_term_width = 100, after_help = EXIT_CODES_HELP, arg = python_module_flag(), subcommands = [project::init_command(), project::test_command(), hint::command(), every_order::command(), adapt::command(), class::assignments_command(), class::variant_command(), handout::handout_command(), handout::add_key_command()])]
+    max_term_width = 100, after_help = EXIT_CODES_HELP)]
 pub struct Cli {
     /// The file or link to open in the desktop app. It can be a saved run, a history recorded from any cluster, a
     /// lesson or a folder of lessons. A lesson is reloaded whenever you save it. You can also give the ID of a lab or a
@@ -38,45 +36,11 @@ pub struct Cli {
     pub open: Option<String>,
     #[command(flatten)]
     pub program: ProgramOptions,
+    /// Print potholes.py, the module that runs a Python node under CPython, or write it into FOLDER.
+    #[arg(long, value_name = "FOLDER", exclusive = true)]
+    pub python_module: Option<Option<PathBuf>>,
     #[command(subcommand)]
     pub command: Option<CliCommand>,
-}
-
-const PYTHON_MODULE_FLAG: &str = "python-module";
-
-/// Like `--version`, this flag stands alone, so it has no field in [`Cli`].
-fn python_module_flag() -> clap::Arg {
-    let help = "Print potholes.py, the module that runs a Python node under CPython, or write it into FOLDER";
-    clap::Arg::new(PYTHON_MODULE_FLAG)
-        .long(PYTHON_MODULE_FLAG)
-        .value_name("FOLDER")
-        .value_parser(clap::value_parser!(PathBuf))
-        .num_args(0..=1)
-        .exclusive(true)
-        .help(help)
-}
-
-/// The value of `--python-module`, if that flag was given.
-pub fn python_module_request(matches: &clap::ArgMatches) -> Option<Option<&PathBuf>> {
-    matches.contains_id(PYTHON_MODULE_FLAG).then(|| matches.get_one(PYTHON_MODULE_FLAG))
-}
-
-const SCENE_ONLY_FLAG: &str = "scene";
-
-/// An option of `picture`, for which the exhaustive [`ScreenshotArgs`] has no field.
-fn scene_only_flag() -> clap::Arg {
-    let help =
-        "Save only the scene: the figures of a lesson step, or the message diagram of a failure's story";
-    clap::Arg::new(SCENE_ONLY_FLAG)
-        .long(SCENE_ONLY_FLAG)
-        .action(clap::ArgAction::SetTrue)
-        .conflicts_with_all(["beside", "strip", "no_captions"])
-        .help(help)
-}
-
-/// Whether the command line is a `picture` with `--scene`.
-pub fn wants_only_scene(matches: &clap::ArgMatches) -> bool {
-    matches.subcommand_matches("picture").is_some_and(|picture| picture.get_flag(SCENE_ONLY_FLAG))
 }
 
 const EXIT_CODES_HELP: &str = "\
@@ -222,8 +186,6 @@ pub enum CliCommand {
     Break(ViolationSearchArgs),
     /// Replay a run from a file or link and report which guarantees hold.
     #[command(
-        args = inspect::InspectOptions::arguments(),
-        group = inspect::InspectOptions::group(),
         after_help = "With --watch or --state-at, the values take the place of the text report, or are added to the JSON report.\n\
                       To replay one node of your own program under a debugger, use `potholes debug --exec`."
     )]
@@ -233,6 +195,8 @@ pub enum CliCommand {
         from: String,
         #[command(flatten)]
         to: RunOutputOptions,
+        #[command(flatten)]
+        questions: inspect::InspectOptions,
     },
     /// Replay one node's inputs from a run of your own program, for a debugger.
     ///
@@ -259,14 +223,13 @@ pub enum CliCommand {
     /// Save a screenshot of the window at the end of a run.
     ///
     /// This needs no display, and the output is reproducible.
-    #[command(arg = scene_only_flag(), after_help = FAULT_COMMANDS_HELP)]
+    #[command(after_help = FAULT_COMMANDS_HELP)]
     Picture(ScreenshotArgs),
     /// Grade students' submissions for an assignment, and print one line per submission.
     ///
     /// The exit code is 1 if any submission does not pass, 2 if any cannot be read, or 3 if grading one reaches a limit.
     /// With --roster, it is 3 if anything needs your review, and otherwise 0.
-    #[command(args = class::ClassOptions::arguments())]
-    Grade(GradeArgs),
+    Grade(Box<GradeArgs>),
     /// Serve the web app on the local network and show its URL as a QR code.
     ///
     /// No internet connection is needed.
@@ -282,6 +245,45 @@ pub enum CliCommand {
         #[arg(value_name = "FOLDER")]
         folder: PathBuf,
     },
+    /// Write a folder in which to work on a stage of the project, or on another assignment.
+    #[command(after_help = project::INIT_EXAMPLE)]
+    Init(project::InitArgs),
+    /// Run an assignment's tests on the program in a folder that `potholes init` wrote.
+    #[command(after_help = project::TEST_EXAMPLE, args_override_self = true)]
+    Test(project::TestArgs),
+    /// Help to find the faulty line of your own Python or Rhai program, without showing the repair.
+    #[command(after_help = hint::EXAMPLE)]
+    Hint(hint::HintArgs),
+    /// Check every order of messages, timers and faults for a few requests to a Python program.
+    #[command(after_help = every_order::NOTES)]
+    EveryOrder(every_order::EveryOrderArgs),
+    /// Build a node from the Raft that you wrote for MIT 6.5840 or 6.824 (2020 to 2026).
+    ///
+    /// The node shows your Raft's state and checks the paper's rules. Your files are not changed. This needs Go 1.22 or later,
+    /// and runs your code once to find its variables.
+    #[command(after_help = adapt::NODE_OPTIONS_HELP)]
+    Adapt(adapt::AdaptArgs),
+    /// Write the core course's twelve weekly assignments, with their solutions, for a lecturer.
+    Assignments {
+        /// The folder to write them to. Existing files are kept.
+        #[arg(value_name = "FOLDER")]
+        folder: PathBuf,
+    },
+    /// Print one student's variant of an assignment, with its solution.
+    Variant {
+        /// Your assignment file.
+        #[arg(value_name = "FILE")]
+        file: PathBuf,
+        /// The ID that the student enters.
+        #[arg(value_name = "ID")]
+        student: String,
+    },
+    /// Write the students' copy of an assignment, without its key, solution, hidden tests and comments.
+    #[command(after_help = handout::HANDOUT_EXAMPLE)]
+    Handout(handout::HandoutArgs),
+    /// Add a teacher's key to an assignment, so that only your file can print or mark its answers.
+    #[command(after_help = handout::ADD_KEY_NOTE)]
+    AddKey(handout::AddKeyArgs),
 }
 
 #[derive(Debug, Subcommand)]
@@ -320,39 +322,6 @@ pub enum LessonCommand {
         #[arg(long, conflicts_with = "present")]
         embed: bool,
     },
-}
-
-/// Grading what was handed in.
-#[derive(Debug, Args)]
-pub struct GradeArgs {
-    /// Grade against this assignment file, ignoring any task or goal in the submitted links.
-    #[arg(long, value_name = "FILE")]
-    pub assignment: Option<PathBuf>,
-    /// The submissions to grade. Each can be a link, a file that contains a link, a program (.py, .rhai or .wasm), a
-    /// program's folder, or a folder or zip file of these.
-    #[arg(value_name = "SUBMISSION", required_unless_present = "bin", conflicts_with = "bin")]
-    pub handed_in: Vec<String>,
-    #[command(flatten)]
-    pub program: ProgramOptions,
-    /// Print one JSON document per line.
-    #[arg(long)]
-    pub json: bool,
-    /// Print a CSV table for a spreadsheet.
-    #[arg(long, conflicts_with = "json")]
-    pub csv: bool,
-    /// Treat the arguments as one student's submission, and also write Gradescope's results.json to this file.
-    #[arg(long, value_name = "FILE", requires = "assignment")]
-    pub gradescope: Option<PathBuf>,
-    /// The points for full marks, such as 10 or 2.5 [default: the assignment's `points:`, or 100]
-    #[arg(long, value_name = "N", default_value_t = 100, hide_default_value = true, value_parser = class::parse_rounded_points)]
-    pub points: u32,
-    /// CPU time limit per submission. A submission that exceeds it is reported as "undecided". The default rises to
-    /// 200 s per named test. With --gradescope, the limit is on elapsed time, and is 480 s by default.
-    #[arg(long, value_name = "SECONDS", default_value_t = 600, value_parser = clap::value_parser!(u32).range(1..))]
-    pub time_limit: u32,
-    /// Memory limit per submission. Up to --jobs submissions are graded at a time. With --gradescope, the default is 600MB.
-    #[arg(long, value_name = "SIZE", default_value = "900MB", value_parser = parse_byte_size)]
-    pub memory_limit: u64,
 }
 
 /// Serving the page.
@@ -651,6 +620,9 @@ pub struct ScreenshotArgs {
     /// The PNG or SVG file to write.
     #[arg(short, long, value_name = "FILE.png|FILE.svg")]
     pub output: PathBuf,
+    /// Save only the scene: the figures of a lesson step, or the message diagram of a failure's story.
+    #[arg(long, conflicts_with_all = ["beside", "strip", "no_captions"])]
+    pub scene: bool,
 }
 
 /// Returns advice if `error` is about an unknown option that Maelstrom's `maelstrom test` accepts. Returns `None` for any other

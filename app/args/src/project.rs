@@ -3,19 +3,16 @@
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
-use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
+use clap::Args;
 
-const INIT_ABOUT: &str =
-    "Write a folder in which to work on a stage of the project, or on another assignment";
-const INIT_EXAMPLE: &str = "\
+pub(crate) const INIT_EXAMPLE: &str = "\
 It never overwrites a file. If that keeps one of your own files from being copied, it exits with 2.
 
 Examples:
   potholes init exactly-once
   potholes init log --from 2-election";
 
-const TEST_ABOUT: &str = "Run an assignment's tests on the program in a folder that `potholes init` wrote";
-const TEST_EXAMPLE: &str = "\
+pub(crate) const TEST_EXAMPLE: &str = "\
 Each failing run is saved in the folder's .potholes, with a command that opens it in the debugger.
 pytest's -s, -r, --capture, --color, --tb, --no-header and --disable-warnings are accepted, and have no effect.
 
@@ -96,6 +93,8 @@ pub struct TestArgs {
     /// Number of tests to run in parallel [default: auto, the number of CPU cores]
     #[arg(short = 'n', long, value_name = "N", value_parser = parse_jobs)]
     pub jobs: Option<NonZeroUsize>,
+    #[command(flatten)]
+    pub ignored: IgnoredPytestOptions,
 }
 
 fn parse_jobs(text: &str) -> Result<NonZeroUsize, &'static str> {
@@ -106,43 +105,20 @@ fn parse_jobs(text: &str) -> Result<NonZeroUsize, &'static str> {
 }
 
 /// pytest's options for the look of its report. People type them out of habit, and they cannot change a result.
-fn ignored_pytest_options() -> [Arg; 7] {
-    let flag = |id| Arg::new(id).action(ArgAction::SetTrue);
-    [
-        flag("no-capture").short('s'),
-        flag("no-header").long("no-header"),
-        flag("disable-warnings").long("disable-warnings"),
-        Arg::new("capture").long("capture"),
-        Arg::new("color").long("color"),
-        Arg::new("report-chars").short('r'),
-        Arg::new("tb").long("tb"),
-    ]
-    .map(|option| option.hide(true))
-}
-
-impl InitArgs {
-    /// The arguments, if `init` is the command.
-    pub fn read(matches: &ArgMatches) -> Option<Self> {
-        Self::from_arg_matches(matches.subcommand_matches("init")?).ok()
-    }
-}
-
-impl TestArgs {
-    /// The arguments, if `test` is the command.
-    pub fn read(matches: &ArgMatches) -> Option<Self> {
-        Self::from_arg_matches(matches.subcommand_matches("test")?).ok()
-    }
-}
-
-pub(crate) fn init_command() -> Command {
-    InitArgs::augment_args(Command::new("init")).about(INIT_ABOUT).long_about(None).after_help(INIT_EXAMPLE)
-}
-
-pub(crate) fn test_command() -> Command {
-    TestArgs::augment_args(Command::new("test"))
-        .args(ignored_pytest_options())
-        .args_override_self(true)
-        .about(TEST_ABOUT)
-        .long_about(None)
-        .after_help(TEST_EXAMPLE)
+#[derive(Debug, Clone, Args)]
+pub struct IgnoredPytestOptions {
+    #[arg(short = 's', hide = true)]
+    pub no_capture: bool,
+    #[arg(long, hide = true)]
+    pub no_header: bool,
+    #[arg(long, hide = true)]
+    pub disable_warnings: bool,
+    #[arg(long, hide = true)]
+    pub capture: Option<String>,
+    #[arg(long, hide = true)]
+    pub color: Option<String>,
+    #[arg(short = 'r', hide = true)]
+    pub report_chars: Option<String>,
+    #[arg(long, hide = true)]
+    pub tb: Option<String>,
 }

@@ -25,6 +25,7 @@ use crate::receipt;
 use crate::roster::{Format, Roster, Student};
 use crate::test_marks::{self, TestMark};
 use crate::uploads::Upload;
+use args::GradeArgs;
 
 enum Outcome {
     Marked(f64),
@@ -91,7 +92,7 @@ pub fn grade_class(
         ));
     }
     let total = roster.maximum.unwrap_or(job.total());
-    if job.class.points.is_some_and(|points| points != total) {
+    if job.args.points.is_some_and(|points| points != total) {
         return Err(in_roster(&format!(
             "the assignment is worth {} here. Change that, or leave out --points",
             describe_points(total)
@@ -162,7 +163,7 @@ pub fn grade_class(
             path.display()
         ))?;
     }
-    advice(&counts, &roster, job.class).iter().try_for_each(|line| out.print_line(line))?;
+    advice(&counts, &roster, job.args).iter().try_for_each(|line| out.print_line(line))?;
     Ok(counts.to_review + counts.unmatched > 0)
 }
 
@@ -230,7 +231,8 @@ struct Counts {
 }
 
 /// What the teacher should know or do before importing the marks.
-fn advice(counts: &Counts, roster: &Roster, options: &ClassOptions) -> Vec<String> {
+fn advice(counts: &Counts, roster: &Roster, args: &GradeArgs) -> Vec<String> {
+    let options = &args.class;
     let similar = format!(
         "{} flagged as similar to another. Check these before you import the marks.",
         pluralize(counts.similar as u64, "submission")
@@ -254,7 +256,7 @@ fn advice(counts: &Counts, roster: &Roster, options: &ClassOptions) -> Vec<Strin
             "To grade again after an upload, first download the worksheet again. Moodle skips the rows of an older one.",
         ),
         (
-            roster.format == Format::Canvas && roster.maximum.is_none() && options.points.is_none(),
+            roster.format == Format::Canvas && roster.maximum.is_none() && args.points.is_none(),
             "The roster has no row “Points Possible”, so Canvas's maximum may differ. Use a new export, or pass it with --points.",
         ),
         (

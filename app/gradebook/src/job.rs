@@ -32,6 +32,9 @@ const NO_ASSIGNMENT_WARNING: &str = "potholes: warning: without --assignment FIL
      link, which a student can edit";
 /// A program that earns points gets no automatic mark if this percentage of it comes with Potholes.
 const MIN_PUBLISHED_PERCENT_FOR_REVIEW: usize = 97;
+/// The limits of one submission, as `--help` gives them.
+const DEFAULT_SECONDS: u32 = 600;
+const DEFAULT_MEMORY_BYTES: u64 = 900_000_000;
 /// Without `--time-limit`, a submission gets at least this much CPU time for each named test.
 const SECONDS_PER_TEST: u32 = 200;
 /// The default limits with `--gradescope`. Gradescope's own are ten minutes and 768 MB, and this process needs some of both.
@@ -57,11 +60,11 @@ impl<'a> Job<'a> {
     /// Prints what the teacher should know about grading with these options.
     pub fn new(
         args: &'a GradeArgs,
-        class: &'a ClassOptions,
         assignment: Option<(AssignmentFile, Assignment)>,
         worker: Worker,
         out: &mut Console<'_>,
     ) -> Result<Self, CliError> {
+        let class = &args.class;
         let store = ResultStore::open(class, out)?;
         let Some((file, parsed)) = assignment else {
             return Ok(Self {
@@ -108,21 +111,20 @@ impl<'a> Job<'a> {
     }
 
     pub fn has_points(&self) -> bool {
-        self.class.points.or(self.scheme.points).is_some() || !self.scheme.tests.is_empty()
+        self.args.points.or(self.scheme.points).is_some() || !self.scheme.tests.is_empty()
     }
 
     /// What grading one submission may take.
     pub fn limits(&self) -> Limits {
         let is_on_gradescope = self.args.gradescope.is_some();
-        let seconds = match self.class.has_time_limit {
-            true => self.args.time_limit,
-            false if is_on_gradescope => GRADESCOPE_SECONDS,
-            false => self.args.time_limit.max(self.scheme.tests.len() as u32 * SECONDS_PER_TEST),
+        let (usual_seconds, usual_bytes) = match is_on_gradescope {
+            true => (GRADESCOPE_SECONDS, GRADESCOPE_MEMORY_BYTES),
+            false => {
+                (DEFAULT_SECONDS.max(self.scheme.tests.len() as u32 * SECONDS_PER_TEST), DEFAULT_MEMORY_BYTES)
+            }
         };
-        let memory_bytes = match is_on_gradescope && !self.class.has_memory_limit {
-            true => GRADESCOPE_MEMORY_BYTES,
-            false => self.args.memory_limit,
-        };
+        let seconds = self.args.time_limit.unwrap_or(usual_seconds);
+        let memory_bytes = self.args.memory_limit.unwrap_or(usual_bytes);
         Limits { seconds, counts_elapsed_time: is_on_gradescope, memory_bytes }
     }
 
@@ -139,7 +141,7 @@ impl<'a> Job<'a> {
     }
 
     pub fn total(&self) -> f64 {
-        self.class.points.unwrap_or(self.scheme.total())
+        self.args.points.unwrap_or(self.scheme.total())
     }
 
     /// Reads the files that the command names.

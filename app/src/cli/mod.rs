@@ -3,23 +3,6 @@
 //! request, and 3 if there was no violation but a check was undecided.
 //!
 //! [`run_with_environment`] runs the command line as a function. Apart from files, it uses the machine only through [`CliEnvironment`].
-//!
-//! | file | contents |
-//! |-|-|
-//! | `entry` | the program's entry points |
-//! | `wording` | the phrases that several commands share |
-//! | `run_spec` | builds a run from options, scripts, files and links |
-//! | `run`, `sweep`, `violation_search`, `every_order`, `labs`, `figure`, `lessons`, `screenshot`, `serve`, `grade`, `window` | the commands |
-//! | `init`, `test`, `assignment_source` | write a student's folder, and run the tests on it |
-//! | `link_previews`, `card_content` | chat previews of links to the served web app |
-//! | `handout` | the ready-made assignments, teachers' keys, and the students' copy with the checks before it |
-//! | `worker` | the child processes in which `grade` and `serve` run other people's links |
-//! | `check` | checks histories that were recorded from other systems |
-//! | `history` | writes a run's history to a file |
-//! | `node` | runs real programs as nodes |
-//! | `external`, `debug` | runs real programs in virtual time, and replays one node's inputs |
-//! | `adapt` | builds a node from a student's MIT 6.5840 Raft |
-//! | `manual` | the manual pages |
 
 mod address;
 mod desktop;
@@ -42,14 +25,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use clap::{ArgMatches, CommandFactory, FromArgMatches};
+use clap::{CommandFactory, Parser};
 
-use args::adapt::AdaptArgs;
-use args::class::{ClassOptions, assignments_folder};
-use args::every_order::EveryOrderArgs;
-use args::handout::{AddKeyArgs, HandoutArgs};
-use args::inspect::InspectOptions;
-use args::project::{InitArgs, TestArgs};
 use args::{Cli, CliCommand};
 use console::{CliError, Console};
 
@@ -118,11 +95,8 @@ pub fn run_with_environment(
         Console::new(environment.out, environment.err, environment.watched, environment.interrupted);
     let words = args::restore_double_hyphens(args.into_iter().collect());
     let is_node = words.get(1).is_some_and(|command| command == "node");
-    let parsed = Cli::command()
-        .try_get_matches_from(words)
-        .and_then(|matches| Ok((Cli::from_arg_matches(&matches)?, ClassOptions::read(&matches)?, matches)));
-    let (cli, class, matches) = match parsed {
-        Ok(parsed) => parsed,
+    let cli = match Cli::try_parse_from(words) {
+        Ok(cli) => cli,
         Err(wrong) if wrong.use_stderr() => {
             out.print_error(wrong.to_string().trim_end());
             if let Some(instead) = args::unsupported_option_hint(&wrong).filter(|_| is_node) {
@@ -135,44 +109,15 @@ pub fn run_with_environment(
             return out.print_line(asked.to_string().trim_end()).map_or(EXIT_INVALID_REQUEST, |()| EXIT_OK);
         }
     };
-    let done = match cli.command {
-        None if let Some(folder) = args::python_module_request(&matches) => {
-            programs::init::write_python_module(folder, &mut out)
-        }
-        None if let Some(args) = args::hint::HintArgs::read(&matches) => {
-            programs::hint::run_hint_command(&args, &mut out)
-        }
-        None if let Some(args) = EveryOrderArgs::read(&matches) => {
-            programs::every_order::run_every_order_command(&args, &mut out)
-        }
-        None if let Some(args) = HandoutArgs::read(&matches) => {
-            teaching::handout::run_handout_command(&args, &mut out)
-        }
-        None if let Some(args) = AddKeyArgs::read(&matches) => {
-            teaching::handout::run_add_key_command(&args, &mut out)
-        }
-        None if let Some(args) = InitArgs::read(&matches) => {
-            programs::init::run_init_command(&args, &mut out)
-        }
-        None if let Some(args) = TestArgs::read(&matches) => {
-            programs::test::run_test_command(&args, &mut out)
-        }
-        None => match (
-            assignments_folder(&matches),
-            AdaptArgs::read(&matches),
-            args::class::variant_request(&matches),
-        ) {
-            (Some(folder), ..) => teaching::handout::write_ready_assignments(&folder, &mut out),
-            (.., Some((path, student))) => teaching::handout::print_variant(path, student, &mut out),
-            (_, Some(args), _) => programs::adapt::run_adapt_command(&args, &mut out),
-            _ => desktop::run_window_command(
-                cli.file.or(cli.open).as_deref(),
-                &cli.program,
-                environment.window,
-                &mut out,
-            ),
-        },
-        Some(order) => dispatch_command(order, &class, &matches, &mut out),
+    let done = match (cli.command, cli.python_module) {
+        (Some(command), _) => dispatch_command(command, &mut out),
+        (None, Some(folder)) => programs::init::write_python_module(folder.as_ref(), &mut out),
+        (None, None) => desktop::run_window_command(
+            cli.file.or(cli.open).as_deref(),
+            &cli.program,
+            environment.window,
+            &mut out,
+        ),
     };
     done.unwrap_or_else(|error| {
         out.print_error(&format!("potholes: {error}"));
@@ -180,12 +125,7 @@ pub fn run_with_environment(
     })
 }
 
-fn dispatch_command(
-    command: CliCommand,
-    class: &ClassOptions,
-    matches: &ArgMatches,
-    out: &mut Console<'_>,
-) -> Result<u8, CliError> {
+fn dispatch_command(command: CliCommand, out: &mut Console<'_>) -> Result<u8, CliError> {
     overwrite::ensure_inputs_not_overwritten(&command)?;
     runs::run_spec::warn_about_referenced_runs(&command, out);
     match command {
@@ -194,19 +134,17 @@ fn dispatch_command(
         CliCommand::Run { what, to } => runs::run::run_simulation_command(&what, &to, out),
         CliCommand::Sweep(args) => runs::sweep::run_sweep_command(&args, out),
         CliCommand::Break(args) => runs::violation_search::run_violation_search(&args, out),
-        CliCommand::Replay { from, to } => {
-            runs::run::run_replay_command(&from, &to, InspectOptions::read(matches).as_ref(), out)
+        CliCommand::Replay { from, to, questions } => {
+            runs::run::run_replay_command(&from, &to, questions.has_question().then_some(&questions), out)
         }
         CliCommand::Debug(args) => programs::debug::run_debug_command(&args, out),
         CliCommand::Figure(args) => runs::figure::run_figure_command(&args, out),
         CliCommand::Check(args) => runs::check::run_check_command(&args, out),
         CliCommand::Node(args) => programs::node::run_node_command(&args, out),
         CliCommand::Lesson { order: command } => teaching::lessons::run_lesson_command(&command, out),
-        CliCommand::Grade(args) => teaching::grade::run_grade_command(&args, class, out),
+        CliCommand::Grade(args) => teaching::grade::run_grade_command(&args, out),
         CliCommand::Serve(args) => teaching::serve::run_serve_command(&args, out),
-        CliCommand::Picture(picture) => {
-            runs::screenshot::run_screenshot_command(&picture, args::wants_only_scene(matches), out)
-        }
+        CliCommand::Picture(picture) => runs::screenshot::run_screenshot_command(&picture, out),
         CliCommand::Completions { shell } => {
             let mut script = Vec::new();
             clap_complete::generate(shell, &mut Cli::command(), "potholes", &mut script);
@@ -214,6 +152,15 @@ fn dispatch_command(
             Ok(EXIT_OK)
         }
         CliCommand::Manual { folder } => manual::write_man_pages(&folder),
+        CliCommand::Init(args) => programs::init::run_init_command(&args, out),
+        CliCommand::Test(args) => programs::test::run_test_command(&args, out),
+        CliCommand::Hint(args) => programs::hint::run_hint_command(&args, out),
+        CliCommand::EveryOrder(args) => programs::every_order::run_every_order_command(&args, out),
+        CliCommand::Adapt(args) => programs::adapt::run_adapt_command(&args, out),
+        CliCommand::Assignments { folder } => teaching::handout::write_ready_assignments(&folder, out),
+        CliCommand::Variant { file, student } => teaching::handout::print_variant(&file, &student, out),
+        CliCommand::Handout(args) => teaching::handout::run_handout_command(&args, out),
+        CliCommand::AddKey(args) => teaching::handout::run_add_key_command(&args, out),
     }
 }
 
@@ -250,7 +197,6 @@ fn interrupt_flag() -> Arc<AtomicBool> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use clap::Parser;
 
     #[test]
     fn the_command_line_is_well_formed() {

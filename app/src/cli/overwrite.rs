@@ -2,21 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use args::{CliCommand, LessonCommand, RunOutputOptions, RunSelectionArgs, SimulationOptions};
+use args::{CliCommand, LessonCommand, RunOutputOptions, SimulationOptions};
 use console::{CliError, program_folder};
 
 /// Fails if an output of the command is the same file as one of its inputs, under any name.
 pub(super) fn ensure_inputs_not_overwritten(command: &CliCommand) -> Result<(), CliError> {
     let (inputs, outputs) = input_and_output_paths(command);
     ensure_no_output_is_input(inputs, outputs)
-}
-
-/// Like [`ensure_inputs_not_overwritten`], for a command outside [`CliCommand`] that reads a run and may save one.
-pub(super) fn ensure_run_inputs_not_overwritten(
-    what: &RunSelectionArgs,
-    output: Option<&Path>,
-) -> Result<(), CliError> {
-    ensure_no_output_is_input(files_read_by_run(Some(&what.lab), &what.how), Vec::from_iter(output))
 }
 
 fn ensure_no_output_is_input(inputs: Vec<&Path>, outputs: Vec<&Path>) -> Result<(), CliError> {
@@ -63,7 +55,10 @@ fn input_and_output_paths(command: &CliCommand) -> (Vec<&Path>, Vec<&Path>) {
             files_read_by_run(Some(&search.what.lab), &search.what.how),
             Vec::from_iter(search.save.as_deref()),
         ),
-        CliCommand::Replay { from, to: output_options } => {
+        CliCommand::EveryOrder(check) => {
+            (files_read_by_run(Some(&check.what.lab), &check.what.how), Vec::from_iter(check.save.as_deref()))
+        }
+        CliCommand::Replay { from, to: output_options, .. } => {
             (vec![Path::new(from)], run_output_paths(output_options))
         }
         CliCommand::Picture(picture) => {
@@ -88,6 +83,14 @@ fn input_and_output_paths(command: &CliCommand) -> (Vec<&Path>, Vec<&Path>) {
         | CliCommand::Lesson { .. }
         | CliCommand::Grade(_)
         | CliCommand::Serve(_)
+        | CliCommand::Init(_)
+        | CliCommand::Test(_)
+        | CliCommand::Hint(_)
+        | CliCommand::Adapt(_)
+        | CliCommand::Assignments { .. }
+        | CliCommand::Variant { .. }
+        | CliCommand::Handout(_)
+        | CliCommand::AddKey(_)
         | CliCommand::Completions { .. }
         | CliCommand::Manual { .. } => (Vec::new(), Vec::new()),
     }

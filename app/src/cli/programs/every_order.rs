@@ -16,8 +16,8 @@ use sim::kit::pluralize;
 
 use super::external;
 use crate::cli::runs::{run_spec, story};
+use crate::cli::wording;
 use crate::cli::{EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION};
-use crate::cli::{overwrite, wording};
 
 /// What `--json` prints.
 #[derive(serde::Serialize)]
@@ -29,8 +29,6 @@ struct TimedDocument<'a> {
 
 /// Runs `potholes every-order` and returns the exit code.
 pub(crate) fn run_every_order_command(args: &EveryOrderArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
-    overwrite::ensure_run_inputs_not_overwritten(&args.what, args.save.as_deref())?;
-    run_spec::warn_about_selected_run(&args.what, out);
     let run = run_spec::build_run_from_args(&args.what)?;
     let lab = run.lab();
     let scope = scope_from_args(args, &run)?;

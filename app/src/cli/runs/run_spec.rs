@@ -244,6 +244,9 @@ pub(crate) fn warn_about_referenced_runs(command: &CliCommand, out: &mut Console
         CliCommand::Run { what, .. } => referenced_run_files_or_links(Some(&what.lab), &what.how),
         CliCommand::Sweep(sweep) => referenced_run_files_or_links(Some(&sweep.what.lab), &sweep.what.how),
         CliCommand::Break(search) => referenced_run_files_or_links(Some(&search.what.lab), &search.what.how),
+        CliCommand::EveryOrder(check) => {
+            referenced_run_files_or_links(Some(&check.what.lab), &check.what.how)
+        }
         CliCommand::Picture(picture) => {
             referenced_run_files_or_links(picture.lab.as_deref().or(picture.open.as_deref()), &picture.how)
         }
@@ -254,13 +257,6 @@ pub(crate) fn warn_about_referenced_runs(command: &CliCommand, out: &mut Console
         _ => Vec::new(),
     };
     sources.into_iter().for_each(|file_or_link| print_run_load_warning(file_or_link, out));
-}
-
-/// Like [`warn_about_referenced_runs`], for a command outside [`CliCommand`].
-pub(crate) fn warn_about_selected_run(what: &RunSelectionArgs, out: &mut Console<'_>) {
-    for file_or_link in referenced_run_files_or_links(Some(&what.lab), &what.how) {
-        print_run_load_warning(file_or_link, out);
-    }
 }
 
 fn referenced_run_files_or_links<'a>(lab: Option<&'a str>, options: &'a SimulationOptions) -> Vec<&'a str> {

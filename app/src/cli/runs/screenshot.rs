@@ -30,11 +30,7 @@ const MAX_IMAGE_SIDE_POINTS: u16 = 8_192;
 const MAX_IMAGE_PIXELS: f32 = 36e6;
 
 /// Runs `potholes picture`: renders the window, or only its scene, and writes it to a PNG or SVG file.
-pub(crate) fn run_screenshot_command(
-    args: &ScreenshotArgs,
-    is_scene_only: bool,
-    out: &mut Console<'_>,
-) -> Result<u8, CliError> {
+pub(crate) fn run_screenshot_command(args: &ScreenshotArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
     let shot = parse_screenshot_options(args)?;
     let format = image_format(&args.output)?;
     let mut state = build_app_state(args, out)?;
@@ -57,7 +53,7 @@ pub(crate) fn run_screenshot_command(
         state.apply_action(Action::ShowView(tab.to_owned()));
     }
     let file = match format {
-        _ if is_scene_only => App::render_scene(state, shot, format)
+        _ if args.scene => App::render_scene(state, shot, format)
             .map_err(|why| CliError::Other(format!("--scene: {why}")))?,
         ImageFormat::Png => {
             raster::encode_png(&App::render_screenshot_with_captions(state, shot, !args.no_captions))

@@ -8,7 +8,6 @@ use std::path::Path;
 
 use ::lessons::Assignment;
 use args::GradeArgs;
-use args::class::ClassOptions;
 use console::{CliError, Console, atomic_write};
 use gradebook::batch::{Limits, WorkerOutput};
 use gradebook::graded::GradedSubmission;
@@ -21,11 +20,8 @@ use crate::cli::programs::external;
 use crate::cli::{EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION};
 
 /// Runs `potholes grade` and returns the exit code.
-pub(crate) fn run_grade_command(
-    args: &GradeArgs,
-    class: &ClassOptions,
-    out: &mut Console<'_>,
-) -> Result<u8, CliError> {
+pub(crate) fn run_grade_command(args: &GradeArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
+    let class = &args.class;
     let assignment = args.assignment.as_deref().map(|path| read_assignment(path, out)).transpose()?;
     if let Some((file, parsed)) = &assignment
         && (class.roster.is_some() || args.gradescope.is_some())
@@ -38,7 +34,7 @@ pub(crate) fn run_grade_command(
         )));
     }
 
-    let job = Job::new(args, class, assignment, grade_in_worker, out)?;
+    let job = Job::new(args, assignment, grade_in_worker, out)?;
     for output in args.gradescope.iter().chain(&class.output) {
         job.ensure_not_an_input(output)?;
     }
