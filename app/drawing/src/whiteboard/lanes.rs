@@ -1,13 +1,6 @@
 //! Draws [`Swimlanes`]: intervals, instants and arrows on a time axis.
 //!
-//! A bare bar shades its period across all lanes, and some of an item's words change how it is drawn:
-//!
-//! | item | word | drawn as |
-//! |-|-|-|
-//! | A point | `on-bar` | A numbered dot that is pinned to the bar above it |
-//! | A bare arrow | `dependency` | A curved arrow from one bar to another |
-//! | A bare arrow | `past` | A part of a cut, with everything to its left shaded |
-//! | A time marker | `axis` | The caption of an axis that is not to scale, instead of the ticks |
+//! A bare bar shades its period across all lanes.
 
 mod arrows;
 mod items;
@@ -16,6 +9,7 @@ use actions::within::Within;
 use eframe::egui::{Align2, Mesh, Pos2, Rangef, Rect, Shape, Vec2, pos2, vec2};
 use run::sorting::SharedSort;
 use sim::Time;
+use sim::whiteboard::LaneItemKind;
 use sim::whiteboard::{DiagramItem, IntervalBar, ItemStyle, Lane, Swimlanes};
 
 use super::DiagramSizeHint;
@@ -54,20 +48,16 @@ fn stacked_bar_row_count(bars: &[(&IntervalBar, usize)]) -> f32 {
     bars.iter().map(|(_, level)| level + 1).max().unwrap_or(0) as f32
 }
 
-fn has_word(item: &DiagramItem, word: &str) -> bool {
-    item.words.iter().any(|other| other == word)
-}
-
 /// The points that are events of their own, rather than parts of a bar.
 fn separate_points(lane: &Lane) -> impl Iterator<Item = &(Time, DiagramItem)> {
-    lane.points.iter().filter(|(_, item)| !has_word(item, "on-bar"))
+    lane.points.iter().filter(|(_, item)| item.lane_kind != LaneItemKind::PointOnBar)
 }
 
 /// The least height of a row of bars. In a figure, it has room for a label's second line, and on a phone for wrapping both.
 fn min_bar_height(pen: &DiagramPainter<'_, '_>, lanes: &Swimlanes, width: f32) -> f32 {
     let mut bars = lanes.lanes.iter().flat_map(|lane| &lane.bars);
     // On an axis that is not to scale, a bar's length leaves no room for a long label either.
-    let may_wrap = axis_caption(lanes).is_some() || bars.any(|bar| bar.item.text.contains('\n'));
+    let may_wrap = lanes.axis_caption.is_some() || bars.any(|bar| bar.item.text.contains('\n'));
     match pen.is_figure && may_wrap {
         true if width < NARROW_WIDTH => 4.0 * WRAPPED_LINE_HEIGHT + 8.0,
         true => 2.0 * WRAPPED_LINE_HEIGHT + 10.0,
@@ -83,20 +73,10 @@ fn lane_height(pen: &mut DiagramPainter<'_, '_>, lane: &Lane, bars_height: f32, 
     (bars_height + points).max(heading)
 }
 
-fn vertical_markers(lanes: &Swimlanes) -> impl Iterator<Item = &(Time, DiagramItem)> {
-    lanes.time_markers.iter().filter(|(_, item)| !has_word(item, "axis"))
-}
-
 fn time_marker_labels_height(lanes: &Swimlanes) -> f32 {
     // The lanes of a diagram that is not to scale stay still when its one marker appears.
-    let max_lines = if axis_caption(lanes).is_some() { 1 } else { 2 };
-    lanes.time_markers.len().min(max_lines) as f32 * LABEL_LINE_HEIGHT + 2.0
-}
-
-/// The words that replace the times on an axis that is not to scale.
-pub(super) fn axis_caption(lanes: &Swimlanes) -> Option<&str> {
-    let caption = lanes.time_markers.iter().find(|(_, item)| has_word(item, "axis"));
-    caption.map(|(_, item)| item.text.as_str())
+    let lines = if lanes.axis_caption.is_some() { 1 } else { lanes.time_markers.len().min(2) };
+    lines as f32 * LABEL_LINE_HEIGHT + 2.0
 }
 
 pub(super) fn size_hint(pen: &mut DiagramPainter<'_, '_>, lanes: &Swimlanes, width: f32) -> DiagramSizeHint {
@@ -205,7 +185,7 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
     {
         labels.extend(arrows::draw(pen, lanes, arrow, &placed, &scale));
     }
-    for (time, item) in vertical_markers(lanes).filter(|(time, _)| is_in_view(lanes, *time)) {
+    for (time, item) in lanes.time_markers.iter().filter(|(time, _)| is_in_view(lanes, *time)) {
         pen.draw_vertical_marker(x_of(&scale, *time), area, item, rect);
     }
 
@@ -215,10 +195,15 @@ pub(super) fn draw_lanes<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, lanes
             pen.try_draw_label(places, item, area);
         }
     }
-    match axis_caption(lanes) {
+    match lanes.axis_caption.as_deref() {
         Some(caption) => {
             draw_unscaled_axis(pen, area, caption);
-            if lanes.lanes.iter().flat_map(|lane| &lane.points).any(|(_, item)| has_word(item, "on-bar")) {
+            if lanes
+                .lanes
+                .iter()
+                .flat_map(|lane| &lane.points)
+                .any(|(_, item)| item.lane_kind == LaneItemKind::PointOnBar)
+            {
                 let caption_width = pen.painter.text_width(diagram_painter::small_font(), caption);
                 let corner = pos2(rect.left(), area.bottom() + 3.0);
                 items::draw_order_legend(pen, corner, area.right() - caption_width - corner.x);
@@ -251,7 +236,7 @@ fn draw_shading(
 
     let colour = pen.painter.palette.accent.gamma_multiply(SHADE_OPACITY);
     let end = |(lane, time): (usize, Time)| Some(pos2(x_of(scale, time), placed.get(lane)?.arrows_y));
-    let cut = lanes.arrows.iter().filter(|arrow| has_word(&arrow.item, "past"));
+    let cut = lanes.arrows.iter().filter(|arrow| arrow.item.lane_kind == LaneItemKind::EdgeOfCut);
     let mut corners = Vec::from_iter(cut.flat_map(|arrow| [arrow.from, arrow.to]).filter_map(end));
     corners.order_with(|one, other| one.y.total_cmp(&other.y));
     let (Some(&first), Some(&last)) = (corners.first(), corners.last()) else { return };
@@ -282,7 +267,7 @@ fn draw_lane<'a>(
     let band = placed.band;
     let nanos = lanes.end_time.since(lanes.start_time).0.max(1);
     let track = Track::Line { points_per_unit: f64::from(scale.across.span()) / nanos as f64 };
-    let arrows = || lanes.arrows.iter().filter(|arrow| !has_word(&arrow.item, "dependency"));
+    let arrows = || lanes.arrows.iter().filter(|arrow| arrow.item.lane_kind != LaneItemKind::Dependency);
 
     // A lane whose dots are joined by arrows is a process, with a line through its events.
     let palette = pen.painter.palette;
@@ -316,7 +301,7 @@ fn draw_lane<'a>(
 
     for (time, item) in lane.points.iter().filter(|(time, _)| is_in_view(lanes, *time)) {
         let centre = pos2(x_of(scale, *time), placed.points_y);
-        if has_word(item, "on-bar") {
+        if item.lane_kind == LaneItemKind::PointOnBar {
             items::draw_numbered_dot(pen, centre + vec2(0.0, 2.0), item);
         } else {
             labels.push((items::draw_instant_marker(pen, centre, item), item));

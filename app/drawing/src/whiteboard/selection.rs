@@ -10,7 +10,7 @@ use super::Presentation;
 /// The period on a panel's time axis, in seconds, or `None` if it has no time axis that is to scale.
 pub(super) fn period_of(panel: &Panel) -> Option<(f64, f64)> {
     match &panel.diagram {
-        Diagram::Lanes(lanes) if super::lanes::axis_caption(lanes).is_some() => None,
+        Diagram::Lanes(lanes) if lanes.axis_caption.is_some() => None,
         Diagram::Lanes(lanes) => Some((lanes.start_time.seconds(), lanes.end_time.seconds())),
         Diagram::Chart(chart) if chart.x_axis.label.starts_with("time") => chart.x_axis.range.or_else(|| {
             let times = chart.series.iter().flat_map(|series| &series.points).map(|point| point.0);

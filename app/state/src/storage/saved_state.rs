@@ -98,8 +98,6 @@ pub struct PanelLayout {
     pub tab: SidePanelTab,
     /// The selected tab of the bottom sheet in the phone layout.
     pub sheet: SidePanelTab,
-    /// Unused. It remains because it is public API.
-    pub logs_before_time: bool,
     /// Whether the tabs below the cluster diagram include the Charts tab.
     pub figures: bool,
     /// The user's choice of view for each lab, by lab ID.
@@ -132,7 +130,6 @@ impl Default for PanelLayout {
             drawer: false,
             tab: SidePanelTab::Inspector,
             sheet: SidePanelTab::Lesson,
-            logs_before_time: false,
             figures: false,
             shelves: SortedMap::new(),
         }

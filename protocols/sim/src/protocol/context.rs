@@ -252,7 +252,7 @@ impl<P: Protocol> Context<'_, P> {
         self.reported_facts.push(fact);
     }
 
-    /// Attaches typed data to this event, outside the trace hash. Use it for data that a released fact has no field for.
+    /// Attaches typed data to this event, outside the trace hash. Use it for large data, or where no fact is reported.
     pub fn annotate(&mut self, value: impl std::any::Any + Send + Sync) {
         if let Some(trace) = self.recorder.trace.as_deref_mut() {
             trace.facts.annotations.push((self.current_event, std::sync::Arc::new(value)));

@@ -75,16 +75,8 @@ pub struct LazyFactValues<'a> {
 pub struct LazyFactDescription<'a> {
     fact_storage: FactContentsRef<'a>,
     actor: ActorId,
-    event: EventId,
     log: &'a FactLog,
     cache: OnceCell<String>,
-}
-
-/// An [annotation](crate::Context::annotate) that replaces the sentence of its event's facts of one kind. It is for a released fact
-/// whose fields do not say enough.
-pub struct FactSentence {
-    pub fact_name: &'static str,
-    pub sentence: String,
 }
 
 /// A reference to a fact's contents. For a fact from the protocol, this is its list and its index in that list. For a fact from
@@ -110,10 +102,7 @@ impl Deref for LazyFactDescription<'_> {
     fn deref(&self) -> &str {
         match self.fact_storage {
             FactContentsRef::ProtocolFact(column, at) => self.cache.get_or_init(|| {
-                let sentence = match self.log.annotation::<FactSentence>(self.event) {
-                    Some(given) if given.fact_name == column.fact_name_at(at) => given.sentence.clone(),
-                    _ => column.fact_sentence_at(at, self.actor),
-                };
+                let sentence = column.fact_sentence_at(at, self.actor);
                 self.log.rewording.unwrap_or(std::convert::identity)(sentence)
             }),
             FactContentsRef::KernelSentence(text) => text,
@@ -220,7 +209,7 @@ impl FactLog {
         let values = LazyFactValues { storage, cache: OnceCell::new() };
         let event = EventId(event_index.into());
         let sentence =
-            LazyFactDescription { fact_storage: storage, actor, event, log: self, cache: OnceCell::new() };
+            LazyFactDescription { fact_storage: storage, actor, log: self, cache: OnceCell::new() };
         Some(FactRecord { at, event, actor, name, values, sentence, is_key_event: is_significant })
     }
 

@@ -53,6 +53,8 @@ pub struct Swimlanes {
     /// Labelled vertical lines across all lanes, each at the given time. They can mark a commit timestamp or the present, for
     /// example.
     pub time_markers: Vec<(Time, DiagramItem)>,
+    /// The words that replace the times, if the axis is not to scale.
+    pub axis_caption: Option<String>,
 }
 
 impl Swimlanes {
@@ -60,6 +62,19 @@ impl Swimlanes {
     pub fn new((start_time, end_time): (Time, Time)) -> Self {
         Self { start_time, end_time, ..Self::default() }
     }
+}
+
+/// How a point or an arrow of [`Swimlanes`] is drawn.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum LaneItemKind {
+    #[default]
+    Plain,
+    /// A numbered dot that is pinned to the bar above it.
+    PointOnBar,
+    /// A curved arrow from one bar to another.
+    Dependency,
+    /// An arrow that is a part of a cut, with everything to its left shaded.
+    EdgeOfCut,
 }
 
 /// One participant's horizontal row in a [`Swimlanes`] timeline.

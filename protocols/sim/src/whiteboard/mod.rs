@@ -17,8 +17,8 @@ mod trace_so_far;
 pub use brackets::{Bracket, Brackets};
 pub use composition::{Frame, ItemIcon, NestedSet, Outline};
 pub use diagrams::{
-    Axis, Chart, Edge, Graph, GraphCard, GraphLayout, Grid, GridRow, IntervalBar, Lane, LaneArrow, MeterBar,
-    Series, SeriesStyle, Swimlanes,
+    Axis, Chart, Edge, Graph, GraphCard, GraphLayout, Grid, GridRow, IntervalBar, Lane, LaneArrow,
+    LaneItemKind, MeterBar, Series, SeriesStyle, Swimlanes,
 };
 pub use handle::{Handle, HandleEdit, HandleUnit};
 pub use request::PanelRequest;
@@ -199,6 +199,7 @@ pub struct DiagramItem {
     pub is_struck_out: bool,
     /// The picture before the label.
     pub icon: Option<ItemIcon>,
+    pub lane_kind: LaneItemKind,
 }
 
 impl DiagramItem {
@@ -239,6 +240,11 @@ impl DiagramItem {
     pub fn for_event(mut self, event: EventId) -> Self {
         self.event = Some(event);
         self
+    }
+
+    #[must_use]
+    pub fn with_lane_kind(self, lane_kind: LaneItemKind) -> Self {
+        Self { lane_kind, ..self }
     }
 
     /// Leaves out a cell's box or an arrow's head.

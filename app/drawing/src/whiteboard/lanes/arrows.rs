@@ -4,9 +4,10 @@ use actions::within::Within;
 use eframe::egui::epaint::CubicBezierShape;
 use eframe::egui::{Color32, Pos2, Rangef, Rect, Shape, Stroke, pos2, vec2};
 use sim::Time;
+use sim::whiteboard::LaneItemKind;
 use sim::whiteboard::{ItemStyle, LaneArrow, Swimlanes};
 
-use super::{PendingLabel, PlacedLane, has_word, label_positions_beside};
+use super::{PendingLabel, PlacedLane, label_positions_beside};
 use crate::plot::scale::AxisScale;
 use crate::whiteboard::diagram_painter::DiagramPainter;
 
@@ -21,7 +22,7 @@ pub(super) fn draw<'a>(
     scale: &AxisScale,
 ) -> Option<PendingLabel<'a>> {
     let item = &arrow.item;
-    let is_dependency = has_word(item, "dependency");
+    let is_dependency = item.lane_kind == LaneItemKind::Dependency;
     let is_downward = arrow.from.0 < arrow.to.0;
     let is_level = arrow.from.0 == arrow.to.0;
 

@@ -245,7 +245,11 @@ impl SnapshotCut {
         let recorded =
             (0..).zip(&self.recorded_balances).filter_map(|(lane, it)| Some((lane, it.as_ref()?.0)));
         for (from, to) in recorded.clone().zip(recorded.skip(1)) {
-            let item = DiagramItem::new("", Leader).tooltip("The cut").with_words("cut past").bare();
+            let item = DiagramItem::new("", Leader)
+                .tooltip("The cut")
+                .with_words("cut past")
+                .with_lane_kind(LaneItemKind::EdgeOfCut)
+                .bare();
             lanes.arrows.push(LaneArrow { from, to, item });
         }
         // The markers say nothing about a cut that the user has chosen.

@@ -25,14 +25,19 @@ const FORGED_TERM_INCREMENT: u64 = 10;
 /// Returns the message that a node with the Byzantine behaviour named `behaviour` sends to `to` in place of `message`, or `None` if
 /// that behaviour leaves it unchanged.
 pub(super) fn tamper_with_message(message: &Message, behaviour: &str, to: ActorId) -> Option<Message> {
-    use MessageBody::{Append, PreVoteReply, VoteReply};
+    use MessageBody::{AppendEntries, PreVoteReply, RequestVoteReply};
     let with = |body| Some(Message { term: message.term, body });
     match (behaviour, &message.body) {
         ("equivocate", _) if !(to.is_node() && to.number() % 2 == 1) => None,
-        ("equivocate" | "swap", &Append { previous, ref entries, committed, round }) => {
-            with(Append { previous, entries: entries.iter().map(forged_entry).collect(), committed, round })
+        ("equivocate" | "swap", &AppendEntries { previous, ref entries, committed, round }) => {
+            with(AppendEntries {
+                previous,
+                entries: entries.iter().map(forged_entry).collect(),
+                committed,
+                round,
+            })
         }
-        ("vote-twice", VoteReply { granted: false }) => with(VoteReply { granted: true }),
+        ("vote-twice", RequestVoteReply { granted: false }) => with(RequestVoteReply { granted: true }),
         ("vote-twice", &PreVoteReply { about, granted: false }) => {
             with(PreVoteReply { about, granted: true })
         }
@@ -72,8 +77,12 @@ mod tests {
         let operation = Operation::Put { key: "list".into(), value: "milk".into() };
         let command = ClientCommand { client: ActorId::client(1), sequence: 1, operation };
         let entries = Arc::from([Entry { term: Term(1), payload: EntryPayload::Command(Arc::new(command)) }]);
-        let body =
-            MessageBody::Append { previous: EntryId::new(1, 1), entries, committed: LogIndex(1), round: 3 };
+        let body = MessageBody::AppendEntries {
+            previous: EntryId::new(1, 1),
+            entries,
+            committed: LogIndex(1),
+            round: 3,
+        };
         Message { term: Term(1), body }
     }
 
@@ -85,7 +94,7 @@ mod tests {
         assert_eq!((bent.term, bent.label()), (Term(1), "AppendEntries no-milk".to_owned()));
         assert!(tamper_with_message(&append(), "equivocate", ActorId::node(2)).is_none());
         assert!(tamper_with_message(&append(), "swap", ActorId::node(2)).is_some());
-        let denied = Message { term: Term(4), body: MessageBody::VoteReply { granted: false } };
+        let denied = Message { term: Term(4), body: MessageBody::RequestVoteReply { granted: false } };
         assert_eq!(tamper_with_message(&denied, "vote-twice", n3).unwrap().label(), "granted");
         assert_eq!(tamper_with_message(&denied, "higher-term", n3).unwrap().term, Term(14));
         assert!(

@@ -5,10 +5,8 @@ use super::{Entry, EntryId, LogIndex, Snapshot, Term};
 use crate::store::{Operation, Response};
 use sim::prelude::*;
 
-// The handlers call the messages by the paper's names. The variants' own names are public API.
 pub(super) use MessageBody::{
-    Append as AppendEntries, Matched as AppendEntriesOk, Refused as AppendEntriesRejected,
-    Snapshot as InstallSnapshot, Vote as RequestVote, VoteReply as RequestVoteReply,
+    AppendEntries, AppendEntriesOk, AppendEntriesRejected, InstallSnapshot, RequestVote, RequestVoteReply,
 };
 
 #[derive(Clone, Debug, Serialize)]
@@ -32,7 +30,8 @@ pub enum MessageBody {
     PreVoteReply { about: Term, granted: bool },
     /// RequestVote (§5.2).
     #[asks]
-    Vote {
+    #[named("vote")]
+    RequestVote {
         /// The paper's lastLogIndex and lastLogTerm: the candidate's last entry.
         last: EntryId,
         /// Whether the leader asked for this election, in which case leader stickiness does not apply.
@@ -41,7 +40,7 @@ pub enum MessageBody {
     /// The response to RequestVote. `granted` is the paper's voteGranted.
     #[named("voted")]
     #[says("{}", if *granted { "granted" } else { "denied" })]
-    VoteReply { granted: bool },
+    RequestVoteReply { granted: bool },
     /// AppendEntries (§5.3). Without entries, it is a heartbeat.
     #[named(if entries.is_empty() { "heartbeat" } else { "append" })]
     #[says("{}", match &entries[..] {
@@ -53,7 +52,7 @@ pub enum MessageBody {
     #[asks]
     #[routine(entries.is_empty())]
     #[bytes(wire_size_bytes(48, entries.len()))]
-    Append {
+    AppendEntries {
         /// The paper's prevLogIndex and prevLogTerm: the entry just before `entries` in the leader's log.
         previous: EntryId,
         entries: Arc<[Entry]>,
@@ -68,7 +67,8 @@ pub enum MessageBody {
     #[says("ok")]
     #[detail("success; the follower's log matches up to index {index}")]
     #[routine(*idle)]
-    Matched {
+    #[named("matched")]
+    AppendEntriesOk {
         index: LogIndex,
         round: u64,
         /// Whether this is the response to a heartbeat, an AppendEntries without entries.
@@ -83,7 +83,8 @@ pub enum MessageBody {
         Some(at) => format!("the follower's entries {first}–{previous} are from term {at}"),
         None => format!("the follower's log ends at index {}", first.previous()),
     })]
-    Refused {
+    #[named("refused")]
+    AppendEntriesRejected {
         previous: LogIndex,
         /// The term of the follower's conflicting entry at index `previous`, or `None` if the follower's log ends before that
         /// index.
@@ -98,7 +99,8 @@ pub enum MessageBody {
     #[detail("InstallSnapshot up to {}", describe_entry(snapshot.last))]
     #[asks]
     #[bytes(wire_size_bytes(128, snapshot.store.values().count()))]
-    Snapshot { snapshot: Arc<Snapshot>, round: u64 },
+    #[named("snapshot")]
+    InstallSnapshot { snapshot: Arc<Snapshot>, round: u64 },
     /// Tells the target of a leadership transfer to start an election at once (Ongaro 2014, §3.10).
     #[says("TimeoutNow")]
     #[detail("TimeoutNow tells the follower to start an election immediately")]
@@ -159,7 +161,7 @@ impl sim::Message for Message {
     fn label(&self) -> String {
         match &self.body {
             MessageBody::PreVote { .. } => format!("PreVote {}", self.term.next()),
-            MessageBody::Vote { .. } => format!("RequestVote {}", self.term),
+            MessageBody::RequestVote { .. } => format!("RequestVote {}", self.term),
             body => body.label(),
         }
     }
@@ -170,11 +172,11 @@ impl sim::Message for Message {
             MessageBody::PreVote { last } => {
                 format!("PreVote for term {}; the sender's log {}", term.next(), describe_log_end(*last))
             }
-            MessageBody::Vote { last, transfer } => {
+            MessageBody::RequestVote { last, transfer } => {
                 let why = if *transfer { " at the leader's request" } else { "" };
                 format!("RequestVote for term {term}{why}; the candidate's log {}", describe_log_end(*last))
             }
-            MessageBody::VoteReply { granted } => {
+            MessageBody::RequestVoteReply { granted } => {
                 format!("vote {} in term {term}", if *granted { "granted" } else { "denied" })
             }
             body => body.detail(),
@@ -233,16 +235,22 @@ mod tests {
     #[test]
     fn messages_read_in_the_notation_of_the_field() {
         let entries = Arc::from([Entry { term: Term(1), payload: EntryPayload::NoOp }]);
-        let body =
-            MessageBody::Append { previous: EntryId::new(1, 1), entries, committed: LogIndex(1), round: 3 };
+        let body = MessageBody::AppendEntries {
+            previous: EntryId::new(1, 1),
+            entries,
+            committed: LogIndex(1),
+            round: 3,
+        };
         let append = Message { term: Term(3), body };
         assert_eq!(
             append.detail(),
             "AppendEntries with entry 2 of term 1, following entry 1 of term 1; commit index 1"
         );
         assert_eq!((append.label(), append.kind()), ("AppendEntries no-op".to_owned(), "append"));
-        let vote =
-            Message { term: Term(2), body: MessageBody::Vote { last: EntryId::ZERO, transfer: false } };
+        let vote = Message {
+            term: Term(2),
+            body: MessageBody::RequestVote { last: EntryId::ZERO, transfer: false },
+        };
         assert_eq!(vote.label(), "RequestVote 2");
         assert!(vote.asks());
     }

@@ -56,13 +56,13 @@
 //! | ------------------------- | --------------------------- | ----------------------------------- |
 //! | currentTerm, votedFor     | `term()`, `voted_for()`     | `Durable::{term, vote}`             |
 //! | nextIndex, matchIndex     | `next_index`, `match_index` | `FollowerProgress::{next, matched}` |
-//! | RequestVote               | `RequestVote`               | `MessageBody::Vote`                 |
+//! | RequestVote               | `RequestVote`               | `MessageBody::RequestVote`                 |
 //! | lastLogIndex, lastLogTerm | `last_log.index`, `.term`   | its field `last`                    |
-//! | AppendEntries             | `AppendEntries`             | `MessageBody::Append`               |
+//! | AppendEntries             | `AppendEntries`             | `MessageBody::AppendEntries`               |
 //! | prevLogIndex, prevLogTerm | `prev_log.index`, `.term`   | its field `previous`                |
 //! | leaderCommit              | `leader_commit`             | its field `committed`               |
-//! | success = true            | `AppendEntriesOk`           | `MessageBody::Matched`              |
-//! | success = false           | `AppendEntriesRejected`     | `MessageBody::Refused`              |
+//! | success = true            | `AppendEntriesOk`           | `MessageBody::AppendEntriesOk`              |
+//! | success = false           | `AppendEntriesRejected`     | `MessageBody::AppendEntriesRejected`              |
 //!
 //! # Extensions
 //! Each solves one problem that figure 2 leaves open. `extensions.rs` routes their messages.

@@ -11,7 +11,7 @@ use super::node::DeferredAction;
 use super::replica::StoreOptions;
 use super::ring::key_ring_position;
 use super::settings::{CoordinatorSelection, ReadRepair};
-use super::version::{ConflictResolution, TOMBSTONE_TEXT, WriteTimestamp};
+use super::version::{ConflictResolution, TOMBSTONE_TEXT};
 use super::{ClientResponse, Context, DiskRecord, Dot, Fact, Key, Message, Node, Timer, Version, VersionSet};
 use sim::prelude::*;
 use smallvec::SmallVec;
@@ -123,17 +123,16 @@ impl Node {
             past.fill_gaps_before(dot);
         }
         let text: Arc<str> = value.clone().unwrap_or_else(|| TOMBSTONE_TEXT.into());
+        let stamp = context.wall_clock();
+        let by = (client, request.number);
         context.report_fact(Fact::Made {
             key: Arc::clone(&key),
             text,
             dot,
             read: read.clone(),
             past: past.clone(),
+            timestamp: (context.settings().conflicts == ConflictResolution::LastWriteWins).then_some(stamp),
         });
-        let (stamp, by) = (context.wall_clock(), (client, request.number));
-        if context.settings().conflicts == ConflictResolution::LastWriteWins {
-            context.annotate(WriteTimestamp(stamp));
-        }
         context.rule("put", narrate::creates_version(client, request, dot, read, &past, new_write_counter));
         context.concerns(&(client, &key, dot));
         let entry = Arc::new(VersionSet::from(Version { dot, past, value, stamp, by }));

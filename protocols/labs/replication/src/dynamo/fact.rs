@@ -80,7 +80,16 @@ pub enum Fact {
     /// sent, and `past` is the one stored in the version. They differ only under the injected bug `no_dots`.
     #[says("{me} creates version {dot} of key “{key}” ({value}) with {causal_context}", value = version_text_to_phrase(text), causal_context = describe_causal_context(read))]
     #[values(key, text, dot.to_string())]
-    Made { key: Key, text: Arc<str>, dot: Dot, read: VectorClock, past: VectorClock },
+    Made {
+        key: Key,
+        text: Arc<str>,
+        dot: Dot,
+        read: VectorClock,
+        past: VectorClock,
+        /// The version's timestamp, if the last write wins. It is not hashed.
+        #[serde(skip)]
+        timestamp: Option<Time>,
+    },
     #[says("{me} stores {} for key “{key}”", version_text_to_phrase(text))]
     Stored { key: Key, text: Arc<str> },
     #[says("{me} stores {} for key “{key}” as a hint for {owner}", version_text_to_phrase(text))]

@@ -163,9 +163,6 @@ impl VersionSet {
     }
 }
 
-/// Annotates the event in which a coordinator creates a version with that version's timestamp, for the lab's picture.
-pub(super) struct WriteTimestamp(pub Time);
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -473,7 +473,8 @@ impl Requests for WorkloadClient {
         if let Some(timed) = &mut self.timed {
             timed.complete(request, &request.timeout_outcome());
         }
-        report_failure(request, |text| Fact::GaveUp { text }, context);
+        context
+            .report_fact(Fact::GaveUp { text: request_label(request).into(), question: Arc::clone(request) });
     }
 
     fn on_message(client: &mut Client<Self>, node: ActorId, message: Message, context: &mut Context<'_>) {
@@ -514,25 +515,32 @@ impl Requests for WorkloadClient {
                 context.describe_response(open.id, &why);
                 // "The lock is taken" is a meaningful result. A failed compare-and-set does not reveal the value that it saw.
                 let output = (question.function != "cas").then(|| Value::Text(Arc::clone(&why)));
-                report_failure(&question, |text| Fact::Refused { text, why: why.clone(), node }, context);
+                context.report_fact(Fact::Refused {
+                    text: request_label(&question).into(),
+                    why: why.clone(),
+                    node,
+                    question: Arc::clone(&question),
+                });
                 (OperationOutcome::Failed, output.into_iter().collect())
             }
             Ok(RequestOutcome::Unknown(code, why)) => {
                 context.describe_response(open.id, error_text(code, &why));
-                report_failure(
-                    &question,
-                    |text| Fact::Refused { text, why: error_text(code, &why), node },
-                    context,
-                );
+                context.report_fact(Fact::Refused {
+                    text: request_label(&question).into(),
+                    why: error_text(code, &why),
+                    node,
+                    question: Arc::clone(&question),
+                });
                 (OperationOutcome::Unknown, Vec::new())
             }
             Err(why) => {
                 context.describe_response(open.id, format_args!("invalid response: {why}"));
-                report_failure(
-                    &question,
-                    |text| Fact::Nonsense { text, why: why.as_str().into(), node },
-                    context,
-                );
+                context.report_fact(Fact::Nonsense {
+                    text: request_label(&question).into(),
+                    why: why.as_str().into(),
+                    node,
+                    question: Arc::clone(&question),
+                });
                 (OperationOutcome::Unknown, Vec::new())
             }
         };
@@ -541,22 +549,6 @@ impl Requests for WorkloadClient {
             timed.set_timer(context);
         }
     }
-}
-
-/// Reports the fact that `with_label` makes from the label of `request`. These facts do not carry the request, so they cannot tell a
-/// broadcast from an addition.
-fn report_failure(
-    request: &WorkloadRequest,
-    with_label: impl Fn(Arc<str>) -> Fact,
-    context: &mut Context<'_>,
-) {
-    let label = request_label(request);
-    if request_type(request) == "broadcast" {
-        let shown = with_label(displayed_label(&label, request).into());
-        let (fact_name, sentence) = (sim::Fact::name(&shown), sim::Fact::sentence(&shown, context.me()));
-        context.annotate(sim::trace::facts::FactSentence { fact_name, sentence });
-    }
-    context.report_fact(with_label(label.into()));
 }
 
 fn error_text(code: u32, message: &str) -> Arc<str> {

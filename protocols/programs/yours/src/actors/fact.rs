@@ -1,7 +1,6 @@
 //! The facts that nodes and clients report. They feed the monitor, the timeline, measures and lesson conditions.
 
 use crate::actors::client::displayed_label;
-use crate::display::names::trace_text_for_display;
 use crate::languages::errors;
 use crate::languages::value_conversion::{fits_in_label, summarize_json_for_display};
 use serde_json::Value as Json;
@@ -69,21 +68,40 @@ pub enum Fact {
     #[matters]
     Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, question: SharedRequest, output: Arc<[Json]> },
     /// A node responded to the request labelled `text` with the error `why`. The request may still have taken effect.
-    #[says("{node} responds to {me}'s request “{}” with the error “{why}”", trace_text_for_display(text))]
+    #[says("{node} responds to {me}'s request “{}” with the error “{why}”", displayed_label(text, question))]
     #[matters]
-    Refused { text: Arc<str>, why: Arc<str>, node: ActorId },
+    #[values(text, why, node)]
+    Refused {
+        text: Arc<str>,
+        why: Arc<str>,
+        node: ActorId,
+        #[serde(skip)]
+        question: SharedRequest,
+    },
     /// The response to the request labelled `text` is malformed or does not match the request. `why` explains how.
     #[says(
         "{node} sends an invalid response to {me}'s request “{}”: {}",
-        trace_text_for_display(text),
+        displayed_label(text, question),
         workload::stable_error_to_display_text(why)
     )]
     #[matters]
-    Nonsense { text: Arc<str>, why: Arc<str>, node: ActorId },
+    #[values(text, why, node)]
+    Nonsense {
+        text: Arc<str>,
+        why: Arc<str>,
+        node: ActorId,
+        #[serde(skip)]
+        question: SharedRequest,
+    },
     /// The request labelled `text` timed out.
-    #[says("{me}'s request “{}” times out, so its outcome is unknown", trace_text_for_display(text))]
+    #[says("{me}'s request “{}” times out, so its outcome is unknown", displayed_label(text, question))]
     #[matters]
-    GaveUp { text: Arc<str> },
+    #[values(text)]
+    GaveUp {
+        text: Arc<str>,
+        #[serde(skip)]
+        question: SharedRequest,
+    },
 }
 
 /// Describes the result of a successful request for display, such as "offset 3" or "10 items". `summary` is the result's short

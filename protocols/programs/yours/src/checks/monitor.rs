@@ -383,7 +383,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
                 }
                 self.on_request_failed(at, actor, is_indefinite, report);
             }
-            Fact::Nonsense { text, why, node } => {
+            Fact::Nonsense { text, why, node, .. } => {
                 let text = match self.pending_requests.remove(&actor) {
                     Some((request, _)) => crate::actors::client::displayed_label(text, &request),
                     None => text.to_string(),

@@ -6,6 +6,7 @@ use check::names::Guarantee;
 use check::sorting::SharedSort;
 use sim::kit::join_as_prose_list;
 use sim::trace::timeline_data::{OperationOutcome, OperationRecord, Value};
+use sim::whiteboard::LaneItemKind;
 use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Lane, LaneArrow, Panel, Swimlanes, TraceSoFar};
 use sim::{ActorId, Time};
 
@@ -78,9 +79,7 @@ pub(super) fn panel(playback: &Playback, spec: &PanelSpec) -> Panel {
         0 => "time, not to scale".to_owned(),
         _ => format!("time, not to scale ({hidden} earlier hidden)"),
     };
-    lanes
-        .time_markers
-        .push((lanes.end_time, DiagramItem::new(&caption, ItemStyle::Faint).with_words("axis")));
+    lanes.axis_caption = Some(caption);
 
     let name = subject(spec, "model").unwrap_or(Guarantee::Linearizable.name());
     let model: Option<Guarantee> = name.parse().ok();
@@ -177,7 +176,10 @@ fn add_dependencies(lanes: &mut Swimlanes, intervals: &[Interval<'_>], follows_r
     let mut add = |from: &Interval<'_>, to: &Interval<'_>, rank: u8, style| {
         // The arrows to a read of siblings end side by side.
         let end = (to.start + 1.5 + 2.0 * f32::from(rank)).min(to.end - 0.5);
-        let item = DiagramItem::new("", style).bare().with_words("dependency");
+        let item = DiagramItem::new("", style)
+            .bare()
+            .with_words("dependency")
+            .with_lane_kind(LaneItemKind::Dependency);
         let start = (from.end - 0.5).min(to.start - 0.5).max(from.start + 0.5);
         lanes.arrows.push(LaneArrow { from: (from.lane, time_at(start)), to: (to.lane, time_at(end)), item });
     };
@@ -216,8 +218,9 @@ fn add_proof(lanes: &mut Swimlanes, intervals: &mut [Interval<'_>], model: Guara
             };
 
             for ((number, interval), point) in (1..).zip(ordered).zip(points) {
-                let item =
-                    DiagramItem::new(&format!("{number}"), ItemStyle::Plain).with_words("on-bar point");
+                let item = DiagramItem::new(&format!("{number}"), ItemStyle::Plain)
+                    .with_words("on-bar point")
+                    .with_lane_kind(LaneItemKind::PointOnBar);
                 let tooltip = format!("This operation can take effect as number {number}.");
                 lanes.lanes[interval.lane].points.push((time_at(point), item.tooltip(&tooltip)));
             }

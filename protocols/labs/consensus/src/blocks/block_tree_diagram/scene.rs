@@ -47,9 +47,11 @@ impl BlockTreeDiagram<'_> {
     fn plain_block_card(&self, block: &Block) -> GraphCard {
         let Block { id, miner, .. } = *block;
         let colour = u8::from(miner.number() == 1);
-        let (style, status) = if self.shop_chain.contains(id) {
+        let is_main = self.shop_chain.contains(id);
+        let is_secret = !is_main && self.chains.iter().any(|chain| chain.is_withholding(id));
+        let (style, status) = if is_main {
             (SeriesColour(colour), "main")
-        } else if self.chains.iter().any(|chain| chain.is_withholding(id)) {
+        } else if is_secret {
             (PendingSeriesColour(colour), "secret")
         } else if self.chains.iter().any(|chain| chain.contains(id)) {
             (SeriesColour(colour), "rival")
@@ -73,7 +75,7 @@ impl BlockTreeDiagram<'_> {
             };
             card.lines.push(DiagramItem::new(&text, style).tooltip(&payment.to_string()));
         }
-        if status == "secret" && card.lines.is_empty() {
+        if is_secret && card.lines.is_empty() {
             card.lines.push(DiagramItem::new("secret", Pending));
         }
         card

@@ -95,7 +95,7 @@ fn entries_with_terms(terms: &[u64]) -> Arc<[Entry]> {
 
 fn append_entries_message(previous: (u64, u64), terms: &[u64], committed: u64) -> MessageBody {
     let previous = EntryId::new(previous.0, previous.1);
-    MessageBody::Append {
+    MessageBody::AppendEntries {
         previous,
         entries: entries_with_terms(terms),
         committed: LogIndex(committed),
@@ -120,9 +120,19 @@ fn a_node_votes_once_per_term() {
         let mut bench = cluster_with_follower(&[1]);
         let last = EntryId::new(1, 1);
         if let Some(vote) = vote {
-            bench.inject_message(node_id(vote), node_id(2), 2, MessageBody::Vote { last, transfer: false });
+            bench.inject_message(
+                node_id(vote),
+                node_id(2),
+                2,
+                MessageBody::RequestVote { last, transfer: false },
+            );
         }
-        bench.inject_message(node_id(asks), node_id(2), 2, MessageBody::Vote { last, transfer: false });
+        bench.inject_message(
+            node_id(asks),
+            node_id(2),
+            2,
+            MessageBody::RequestVote { last, transfer: false },
+        );
         let answer = bench.messages_in_flight(node_id(2), node_id(asks)).pop().unwrap();
         let expected = if granted { "vote granted in term 2" } else { "vote denied in term 2" };
         assert_eq!(answer, expected, "after a vote for {vote:?}, n{asks} asks");
@@ -147,7 +157,7 @@ fn stickiness_survives_late_term_change() {
         node_id(3),
         node_id(2),
         2,
-        MessageBody::Vote { last: EntryId::new(1, 1), transfer: false },
+        MessageBody::RequestVote { last: EntryId::new(1, 1), transfer: false },
     );
     assert_eq!(
         bench.messages_in_flight(node_id(2), node_id(3)),
@@ -166,8 +176,12 @@ fn sole_voter_leads_once_vote_is_durable() {
         bench.run_for(Span::millis(100));
         let alone = [members(&[1, 2]), members(&[2])].map(|payload| Entry { term: Term(1), payload });
         let previous = EntryId::ZERO;
-        let body =
-            MessageBody::Append { previous, entries: Arc::new(alone), committed: LogIndex(2), round: 0 };
+        let body = MessageBody::AppendEntries {
+            previous,
+            entries: Arc::new(alone),
+            committed: LogIndex(2),
+            round: 0,
+        };
         bench.inject_message(node_id(1), node_id(2), 1, body);
         // n2's log is still being synced when it writes its vote.
         bench.inject_message(node_id(1), node_id(2), 1, MessageBody::TimeoutNow);
@@ -227,7 +241,7 @@ fn votes_go_to_logs_at_least_as_new() {
     for (log, (index, term), granted) in table {
         let mut bench = cluster_with_follower(log);
         let last = EntryId::new(index, term);
-        bench.inject_message(node_id(3), node_id(2), 3, MessageBody::Vote { last, transfer: false });
+        bench.inject_message(node_id(3), node_id(2), 3, MessageBody::RequestVote { last, transfer: false });
         let answer = bench.messages_in_flight(node_id(2), node_id(3)).pop().unwrap();
         assert_eq!(answer.contains("granted"), granted, "{log:?} asked for by {last}");
     }
@@ -286,7 +300,12 @@ fn cluster_with_leader(nodes: u16, log: &[u64], term: u64, set: &[&str]) -> Test
     bench.run_command("fire n1 election");
     assert_eq!(bench.node(node_id(1)).term(), Term(term));
     for voter in 2..=nodes / 2 + 1 {
-        bench.inject_message(node_id(voter), node_id(1), term, MessageBody::VoteReply { granted: true });
+        bench.inject_message(
+            node_id(voter),
+            node_id(1),
+            term,
+            MessageBody::RequestVoteReply { granted: true },
+        );
     }
     assert!(bench.node(node_id(1)).is_leader());
     bench
@@ -320,7 +339,7 @@ fn single_round_election_outcomes() {
                 node_id(voter),
                 node_id(1),
                 1,
-                MessageBody::VoteReply { granted: *answer == Yes },
+                MessageBody::RequestVoteReply { granted: *answer == Yes },
             );
         }
         let is = match bench.node(node_id(1)).role() {
@@ -343,7 +362,7 @@ fn the_same_vote_twice_is_one_vote() {
     bench.run_command("fire n2 election");
     bench.run_command("fire n1 election");
     for _ in 0..3 {
-        bench.inject_message(node_id(2), node_id(1), 1, MessageBody::VoteReply { granted: true });
+        bench.inject_message(node_id(2), node_id(1), 1, MessageBody::RequestVoteReply { granted: true });
     }
     assert!(!bench.node(node_id(1)).is_leader());
 }
@@ -356,7 +375,7 @@ fn a_reply_to_a_round_that_was_never_sent_breaks_the_premise_of_reads() {
             node_id(2),
             node_id(1),
             2,
-            MessageBody::Matched { index: LogIndex(1), round, idle: false },
+            MessageBody::AppendEntriesOk { index: LogIndex(1), round, idle: false },
         );
         let mut report = sim::prelude::MonitorReport::default();
         super::premises::check(node_id(1), bench.node(node_id(1)), &mut report);
@@ -371,7 +390,7 @@ fn figure_8_old_term_entry_not_committed() {
         let mut bench = cluster_with_leader(3, &[1, 2], 3, &[&set]);
         assert_eq!(bench.log_terms(node_id(1)), [1, 2, 3]);
         for (index, committed) in (1..).zip(expected) {
-            let matched = MessageBody::Matched { index: LogIndex(index), round: 0, idle: false };
+            let matched = MessageBody::AppendEntriesOk { index: LogIndex(index), round: 0, idle: false };
             bench.inject_message(node_id(2), node_id(1), 3, matched);
             let now = bench.node(node_id(1)).commit_index();
             assert_eq!(now, LogIndex(committed), "{set}: n2 has {index}");
@@ -393,7 +412,7 @@ fn majority_match_index_commits() {
     for (nodes, matches, committed) in table {
         let mut bench = cluster_with_leader(nodes, &[1, 2], 3, &[]);
         for (node, index) in (2..).zip(matches) {
-            let matched = MessageBody::Matched { index: LogIndex(*index), round: 0, idle: false };
+            let matched = MessageBody::AppendEntriesOk { index: LogIndex(*index), round: 0, idle: false };
             bench.inject_message(node_id(node), node_id(1), 3, matched);
         }
         assert_eq!(bench.node(node_id(1)).commit_index(), LogIndex(committed), "{nodes} nodes, {matches:?}");
@@ -441,7 +460,7 @@ fn stale_term_append_is_refused() {
 fn snapshot_message(last: EntryId) -> MessageBody {
     let snapshot =
         Snapshot { last, members: Configuration::with_voter_count(3), store: KeyValueStore::default() };
-    MessageBody::Snapshot { snapshot: Arc::new(snapshot), round: 0 }
+    MessageBody::InstallSnapshot { snapshot: Arc::new(snapshot), round: 0 }
 }
 
 #[test]

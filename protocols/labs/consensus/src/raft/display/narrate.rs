@@ -23,7 +23,7 @@ pub(crate) fn adopts_term<'a>(
     let forgets = context.settings().potholes.vote_not_persisted;
     move || {
         // A vote reports for itself that it is not persisted.
-        let forgets = forgets && !matches!(message.body, MessageBody::Vote { .. });
+        let forgets = forgets && !matches!(message.body, MessageBody::RequestVote { .. });
         let theirs = message.term;
         let lapse = if forgets { ", but does not persist it" } else { "" };
         format!("adopts {from}'s term, {theirs}, which is higher than its own, {mine}{lapse}")

@@ -718,7 +718,7 @@ mod tests {
         let made = |told: &mut Harness| {
             let (read, past) = (VectorClock::new(), clock(&[dot(N1, 1)]));
             let (key, text) = ("list".into(), "tea".into());
-            told.fact(N1, Fact::Made { key, text, dot: dot(N1, 2), read, past });
+            told.fact(N1, Fact::Made { key, text, dot: dot(N1, 2), read, past, timestamp: None });
         };
         let mut told = Harness::with(&[]);
         told.keeps(N1, version(dot(N1, 1), &[], Some("milk"))).acknowledged(dot(N1, 1));
@@ -739,7 +739,10 @@ mod tests {
             for (count, at) in [(1, first), (2, second)] {
                 told.now = Time::millis(at);
                 let (read, past, key) = (VectorClock::new(), VectorClock::new(), "list".into());
-                told.fact(N1, Fact::Made { key, text: "".into(), dot: dot(N1, count), read, past });
+                told.fact(
+                    N1,
+                    Fact::Made { key, text: "".into(), dot: dot(N1, count), read, past, timestamp: None },
+                );
             }
             told.keeps(N1, version(dot(N1, 1), &[], Some("milk"))).acknowledged(dot(N1, 1));
             told.keeps(N1, version(dot(N1, 2), &[], Some("tea")));

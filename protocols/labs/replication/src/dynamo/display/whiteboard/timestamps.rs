@@ -1,7 +1,6 @@
 //! A key's latest two writes in true time, and where their coordinators' clocks place them under last write wins.
 
 use super::alarm_style;
-use crate::dynamo::version::WriteTimestamp;
 use crate::dynamo::{Fact, Invariant, Key};
 use sim::prelude::drawing::*;
 use sim::whiteboard::ItemStyle::{Faint, Plain};
@@ -28,10 +27,9 @@ impl Write<'_> {
 
 pub(super) fn panel(past: &TraceSoFar<'_>, key: &Key) -> Panel {
     let facts = past.facts_with_events::<Fact>((Time::ZERO, past.time_in_view())).rev();
-    let made = facts.filter_map(|(at, coordinator, event, fact)| {
-        let Fact::Made { key: other, text, .. } = fact else { return None };
-        let WriteTimestamp(stamp) =
-            past.trace().annotation::<WriteTimestamp>(event).filter(|_| other == key)?;
+    let made = facts.filter_map(|(at, coordinator, _, fact)| {
+        let Fact::Made { key: other, text, timestamp, .. } = fact else { return None };
+        let stamp = timestamp.filter(|_| other == key)?;
         let offset = i64::try_from(stamp.signed_nanos() - i128::from(at.0)).ok()?;
         Some(Write { at, coordinator, value: text, offset })
     });

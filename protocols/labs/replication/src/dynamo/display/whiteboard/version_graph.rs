@@ -26,7 +26,7 @@ struct Version<'a> {
 fn latest_versions<'a>(log: &KeyLog<'a>) -> Vec<Version<'a>> {
     let mut versions: Vec<Version<'a>> = Vec::new();
     for logged in log.facts.iter().rev() {
-        let Fact::Made { key, text, dot, read, past } = logged.fact else { continue };
+        let Fact::Made { key, text, dot, read, past, .. } = logged.fact else { continue };
         // A retry creates the same version again.
         if *key == log.key && versions.iter().all(|other| other.dot != *dot) {
             versions.insert(
