@@ -4,7 +4,7 @@
 pub mod board;
 pub mod canvas;
 pub mod diagram;
-pub mod geometry;
+mod geometry;
 pub mod icons;
 pub mod plot;
 pub mod raster;

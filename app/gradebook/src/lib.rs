@@ -13,7 +13,7 @@ pub mod job;
 pub mod marking;
 pub mod report;
 pub mod submissions;
-pub mod uploads;
+mod uploads;
 
 mod candidates;
 mod choice;

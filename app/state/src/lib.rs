@@ -48,7 +48,7 @@ pub mod problems;
 pub mod programs;
 pub mod scene;
 pub mod storage;
-pub mod toast;
+mod toast;
 mod ui_commands;
 pub mod workbench;
 

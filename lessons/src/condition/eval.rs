@@ -204,27 +204,6 @@ pub(super) const FUNCTION_NAMES: &[&str] = &[
     "orders",
 ];
 
-pub(super) fn collect_unknown_functions(node: &Expression, unknown: &mut Vec<String>) {
-    match node {
-        Expression::And(a, b)
-        | Expression::Or(a, b)
-        | Expression::Compare(_, a, b)
-        | Expression::Add(a, b)
-        | Expression::Subtract(a, b) => {
-            collect_unknown_functions(a, unknown);
-            collect_unknown_functions(b, unknown);
-        }
-        Expression::Not(a) => collect_unknown_functions(a, unknown),
-        Expression::Call(name, arguments) => {
-            if !FUNCTION_NAMES.contains(&name.as_str()) {
-                unknown.push(name.clone());
-            }
-            arguments.iter().for_each(|argument| collect_unknown_functions(argument, unknown));
-        }
-        Expression::Number(_) | Expression::Span(_) | Expression::BareWords(_) => {}
-    }
-}
-
 /// Converts a function argument to strings. A list of words such as `n1 n2` gives one string per word, and any other expression
 /// gives its formatted value.
 fn evaluate_argument_as_strings(

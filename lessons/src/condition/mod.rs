@@ -263,13 +263,6 @@ impl Condition {
             .map(|word| lab.names().id_for_alias(sim::names::NameKind::Guarantee, &word).to_owned())
             .collect()
     }
-
-    /// The names of the functions that it calls but that do not exist.
-    pub fn unknown_functions(&self) -> Vec<String> {
-        let mut unknown = Vec::new();
-        eval::collect_unknown_functions(&self.root, &mut unknown);
-        unknown
-    }
 }
 
 impl fmt::Display for Condition {

@@ -18,18 +18,6 @@ const MAX_END_OF_WAIT: Time = Time::millis(300_000);
 const TIME_AFTER_LONG_WAIT: Span = Span::secs(30);
 
 impl LessonSession {
-    /// Rewinds the run to the start of an earlier step. See [`StepAction::Back`].
-    ///
-    /// # Errors
-    /// Fails if there is no such step.
-    pub fn rewind_to_step(
-        &mut self,
-        step_id: &str,
-        playback: &mut Playback,
-    ) -> Result<(), SolutionReplayError> {
-        self.perform_action(&StepAction::Back(step_id.to_owned()), playback)
-    }
-
     /// Performs `action`, and waits for any check of every order that it calls for.
     pub(crate) fn perform_action(
         &mut self,

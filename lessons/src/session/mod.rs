@@ -18,7 +18,7 @@ pub mod lecture;
 pub(crate) mod multi_lab;
 mod queue;
 mod solution;
-pub mod staged_challenges;
+pub(crate) mod staged_challenges;
 mod text;
 
 pub(crate) use actions::{CONDITION_WAIT_EVENT_BUDGET, finish_replay, make_room_to_wait};

@@ -1,6 +1,6 @@
 //! What a step gives the learner to work with: its `controls:` lines, and the `missed:` lines that say when to start again.
 
-pub mod line;
+pub(crate) mod line;
 mod offer;
 pub(crate) mod orders;
 

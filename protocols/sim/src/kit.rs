@@ -9,7 +9,7 @@ pub mod open_loop;
 pub(crate) mod routing;
 
 use crate::ids::{ActorId, SyncId};
-use crate::lab::parameter::{Parameter, Parameters};
+use crate::lab::parameter::Parameters;
 use crate::protocol::Protocol;
 use crate::protocol::context::Context;
 use crate::time::{Span, Time};
@@ -158,11 +158,6 @@ macro_rules! counts {
 }
 
 counts!(u8, u16, u32, u64, i64);
-
-/// Concatenates two lists of settings at compile time. `N` must be their combined length.
-pub const fn concat_parameters<const N: usize>(first: &[Parameter], second: &[Parameter]) -> [Parameter; N] {
-    concat(first, second)
-}
 
 /// Joins two lists whose lengths add up to `N`, for the derive macros.
 #[doc(hidden)]

@@ -1,7 +1,7 @@
 //! A type-erased snapshot of the cluster, which the canvas and the inspector can draw without knowing the lab.
 
 use crate::command::syntax::Command;
-use crate::ids::{ActorId, EventId, MessageId, OperationId};
+use crate::ids::{ActorId, EventId, MessageId};
 use crate::lab::code::ProgramError;
 use crate::time::{RunPosition, Span, Time};
 use crate::trace::timeline_data::Role;
@@ -483,15 +483,6 @@ pub struct ClockReading {
     pub name: Arc<str>,
     /// The colour or outline that highlights this element.
     pub tone: Emphasis,
-}
-
-/// An operation that a client still waits for.
-#[derive(Clone, Debug, PartialEq)]
-pub struct PendingOperation {
-    /// The operation's ID.
-    pub id: OperationId,
-    /// The client that invoked it.
-    pub client: ActorId,
 }
 
 /// The whole cluster at one moment.

@@ -23,16 +23,6 @@ const ZOOM_RANGE: [f32; 2] = [0.5, 8.0];
 const MIN_VISIBLE_EXTENT_WHEN_PANNED: f32 = 80.0;
 
 impl Camera {
-    /// The zoom factor, which is 1 by default.
-    pub fn zoom(&self) -> f32 {
-        self.zoom
-    }
-
-    /// Whether the camera is at its default, where the whole scene is visible.
-    pub fn is_default_view(&self) -> bool {
-        *self == Self::default()
-    }
-
     /// Resets pan and zoom so that the whole scene is visible.
     pub fn reset_view(&mut self) {
         *self = Self::default();
@@ -98,7 +88,7 @@ mod tests {
             assert!((camera.scene_to_screen(CANVAS) * under).distance(at) < 0.01);
         }
         camera.reset_view();
-        assert!(camera.is_default_view());
+        assert_eq!(camera, Camera::default());
         assert_eq!(camera.scene_to_screen(CANVAS) * Pos2::ZERO, CANVAS.min);
     }
 
@@ -108,7 +98,7 @@ mod tests {
         for _ in 0..100 {
             camera.zoom_at(3.0, CANVAS.max, CANVAS);
         }
-        assert_eq!(camera.zoom(), ZOOM_RANGE[1]);
+        assert_eq!(camera.zoom, ZOOM_RANGE[1]);
         camera.zoom_at(f32::NAN, CANVAS.max, CANVAS);
         camera.pan_by(vec2(1e9, -1e9), CANVAS);
         let scene = Rect::from_min_max(

@@ -162,7 +162,7 @@ impl Canvas {
                     Role::Button,
                     true,
                     selected,
-                    nodes::accessible_name_in_lab_terms(
+                    nodes::accessible_name(
                         actor,
                         inputs.version_word,
                         self.lab_display_names,
@@ -538,7 +538,7 @@ fn show_actor_tooltip(ui: &mut Ui, actor: &sim::view::ActorView, names: DisplayN
         _ => format!("{name}: {}", actor.headline),
     };
     ui.label(theme::heading_text(headline));
-    let details = nodes::actor_tooltip_in_lab_terms(actor, names);
+    let details = nodes::actor_tooltip(actor, names);
     if !details.is_empty() {
         ui.label(theme::secondary_text(ui, details));
     }

@@ -60,15 +60,7 @@ pub struct LabMenuEntries<'a> {
 const MAX_MENU_WIDTH: f32 = 400.0;
 
 /// Builds the menu for `target`. It is empty if the target no longer exists.
-pub fn menu_rows(
-    target: FaultMenuTarget,
-    view: &ClusterView,
-    lab_entries: LabMenuEntries<'_>,
-) -> Vec<MenuRow> {
-    menu_rows_in_lab_terms(target, view, lab_entries, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
-}
-
-fn menu_rows_in_lab_terms(
+fn menu_rows(
     target: FaultMenuTarget,
     view: &ClusterView,
     lab_entries: LabMenuEntries<'_>,
@@ -96,17 +88,13 @@ fn menu_rows_in_lab_terms(
     rows
 }
 
-/// Returns the heading of the menu for `target`.
-pub fn menu_title(target: FaultMenuTarget, view: &ClusterView) -> String {
-    menu_title_in_lab_terms(target, view, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
-}
-
 /// The heading for a message: "Vote request from n1 to n2".
 pub(crate) fn message_title(names: DisplayNames, kind: &str, from: ActorId, to: ActorId) -> String {
     format!("{} from {from} to {to}", capitalized(&names.title(NameKind::Message, kind)))
 }
 
-fn menu_title_in_lab_terms(target: FaultMenuTarget, view: &ClusterView, names: DisplayNames) -> String {
+/// Returns the heading of the menu for `target`.
+fn menu_title(target: FaultMenuTarget, view: &ClusterView, names: DisplayNames) -> String {
     match target {
         FaultMenuTarget::Actor(actor) => actor.to_string(),
         FaultMenuTarget::Link(a, b) => format!("Link between {a} and {b}"),
@@ -129,26 +117,7 @@ pub struct OpenFaultMenu {
 
 /// Shows an open fault menu, and appends the command that the user chooses or previews to `actions`. Returns whether the menu
 /// stays open.
-pub fn show_fault_menu(
-    ui: &mut Ui,
-    menu: OpenFaultMenu,
-    view: &ClusterView,
-    lab_entries: LabMenuEntries<'_>,
-    actions: &mut Vec<Action>,
-) -> bool {
-    show_menu_in_lab_terms(
-        ui,
-        menu,
-        view,
-        lab_entries,
-        DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES,
-        &|_| true,
-        actions,
-    )
-}
-
-/// Like [`show_fault_menu`], but takes the titles of messages, timers and Byzantine behaviours from the lab's `names`.
-pub(super) fn show_menu_in_lab_terms(
+pub(super) fn show_fault_menu(
     ui: &mut Ui,
     menu: OpenFaultMenu,
     view: &ClusterView,
@@ -157,10 +126,10 @@ pub(super) fn show_menu_in_lab_terms(
     is_allowed: &dyn Fn(&Command) -> bool,
     actions: &mut Vec<Action>,
 ) -> bool {
-    let mut rows = menu_rows_in_lab_terms(menu.target, view, lab_entries, names);
+    let mut rows = menu_rows(menu.target, view, lab_entries, names);
     rows.iter_mut().for_each(|row| row.choices.retain(|choice| is_allowed(&choice.command)));
     rows.retain(|row| !row.choices.is_empty());
-    let title = menu_title_in_lab_terms(menu.target, view, names);
+    let title = menu_title(menu.target, view, names);
     if rows.is_empty() {
         return false;
     }
@@ -254,7 +223,7 @@ mod tests {
     use crate::canvas::sample;
 
     fn menu_text(target: FaultMenuTarget, view: &ClusterView, extras: LabMenuEntries<'_>) -> String {
-        let rows = menu_rows(target, view, extras);
+        let rows = menu_rows(target, view, extras, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES);
         let row = |row: &MenuRow| {
             row.choices.iter().map(|choice| choice.name.clone()).collect::<Vec<_>>().join(", ")
         };
@@ -278,12 +247,7 @@ mod tests {
         const NAMES: &[sim::names::Name] = &[sim::names::Name::timer("stand", "election")];
         let (view, _) = sample::desk();
         let extras = LabMenuEntries { lies: &[], timers: &["stand"] };
-        let rows = menu_rows_in_lab_terms(
-            FaultMenuTarget::Actor(sample::n(2)),
-            &view,
-            extras,
-            DisplayNames::new(NAMES),
-        );
+        let rows = menu_rows(FaultMenuTarget::Actor(sample::n(2)), &view, extras, DisplayNames::new(NAMES));
         let choice = &rows.last().unwrap().choices[0];
         assert_eq!(
             (choice.words.as_str(), choice.command.to_string().as_str()),
@@ -350,11 +314,12 @@ mod tests {
             FaultMenuTarget::Link(sample::n(1), sample::n(2)),
             FaultMenuTarget::Message(view.in_flight[0].id),
         ] {
-            let names: Vec<String> = menu_rows(target, &view, extras)
-                .into_iter()
-                .flat_map(|row| row.choices)
-                .map(|choice| choice.name)
-                .collect();
+            let names: Vec<String> =
+                menu_rows(target, &view, extras, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
+                    .into_iter()
+                    .flat_map(|row| row.choices)
+                    .map(|choice| choice.name)
+                    .collect();
             let once: std::collections::BTreeSet<&String> = names.iter().collect();
             assert_eq!(once.len(), names.len(), "{names:?}");
         }

@@ -31,36 +31,36 @@
 //!   the selected actors.
 //! - The wheel zooms, two fingers or the middle button pan, and a double click resets the view.
 
-pub mod actor_layout;
-pub mod camera;
+pub(crate) mod actor_layout;
+pub(crate) mod camera;
 mod card_marks;
 mod cards;
 mod crowd;
-pub mod decorations;
+pub(crate) mod decorations;
 mod drawn_link;
-pub mod gesture;
+pub(crate) mod gesture;
 mod input;
 pub mod labels;
-pub mod link_path;
+pub(crate) mod link_path;
 mod marks;
 pub mod menu;
-pub mod messages;
+pub(crate) mod messages;
 mod name_plate;
 mod name_plates;
-pub mod network_geometry;
+pub(crate) mod network_geometry;
 pub mod nodes;
 pub mod overlap;
-pub mod partition;
+pub(crate) mod partition;
 mod partition_boundary;
-pub mod primitives;
+pub(crate) mod primitives;
 mod row;
 #[cfg(test)]
 #[path = "../../tests/support/mod.rs"]
-pub mod sample;
-pub mod sites;
+pub(crate) mod sample;
+pub(crate) mod sites;
 #[cfg(test)]
-pub mod tests;
-pub mod text_layout;
+pub(crate) mod tests;
+pub(crate) mod text_layout;
 mod tiers;
 
 use actions::causal_filter::{CausalFilter, CausalVisibility};
@@ -366,7 +366,7 @@ impl Canvas {
         self.update_drag(ui, &inputs, &geometry, rect, to_screen, &mut brush, &mut actions);
         self.handle_isolate_shortcut(ui, &inputs, &mut actions);
         if let Some(open) = self.open_fault_menu
-            && !menu::show_menu_in_lab_terms(
+            && !menu::show_fault_menu(
                 ui,
                 open,
                 inputs.view,

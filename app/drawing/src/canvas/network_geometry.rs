@@ -7,7 +7,6 @@
 
 use run::sorting::SharedSort;
 use sim::collections::ordered::{SortedMap, SortedSet};
-use std::fmt;
 
 use eframe::egui::{Pos2, Vec2, vec2};
 use sim::command::{ActorSelector, Command, LinkSelector};
@@ -205,7 +204,7 @@ impl NetworkGeometryInputs<'_> {
     }
 
     /// The path between two actors. Both directions follow the same curve.
-    fn route_between(&self, from: ActorId, to: ActorId) -> Option<LinkPath> {
+    pub(super) fn route_between(&self, from: ActorId, to: ActorId) -> Option<LinkPath> {
         let (a, b) = (self.arrangement.position_of(from)?, self.arrangement.position_of(to)?);
         if let Some(arch) = self.arrangement.row.as_ref().and_then(|row| arch_over_row(row, a, b)) {
             return Some(arch);
@@ -631,54 +630,4 @@ fn point_on_actor_rim(position: &ActorPosition, heading: Vec2) -> Pos2 {
 
 fn ordered_pair(a: ActorId, b: ActorId) -> ActorPair {
     if a <= b { (a, b) } else { (b, a) }
-}
-
-/// Formats a [`NetworkGeometry`] as text for tests, with one line per link, message, broadcast and lost message.
-pub struct NetworkGeometryDump<'a>(pub &'a NetworkGeometryInputs<'a>, pub &'a NetworkGeometry);
-
-impl fmt::Display for NetworkGeometryDump<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let NetworkGeometryDump(scene, geometry) = self;
-        for link in &geometry.links {
-            let (a, b) = link.pair;
-            write!(f, "link {a}-{b}")?;
-            match link.cut {
-                [true, true] => write!(f, " cut")?,
-                [true, false] => write!(f, " cut {a}→{b}")?,
-                [false, true] => write!(f, " cut {b}→{a}")?,
-                [false, false] => {}
-            }
-            match link.trouble {
-                Some(LinkFault::Degraded) => write!(f, " poor")?,
-                Some(LinkFault::HoldsMessages) => write!(f, " held")?,
-                None => {}
-            }
-            if !link.route.is_straight() {
-                write!(f, " bowed {:.0}", link.route.bend)?;
-            }
-            writeln!(f, "{}", if link.selected { " selected" } else { "" })?;
-        }
-        for message in &geometry.messages {
-            let Some(flight) = scene.view.in_flight.get(message.flight) else { continue };
-            let [from, to] = scene.route_between(flight.from, flight.to).unwrap_or_default().ends;
-            let part = message.flown / from.distance(to).max(1.0);
-            let place = match message.place {
-                DeliveryState::InFlight => format!("{:.0} %", part * 100.0),
-                DeliveryState::Held => "held".into(),
-                DeliveryState::Waiting(before) => format!("waits behind {before}"),
-            };
-            writeln!(
-                f,
-                "{} {}→{} #{} {place} {:?}",
-                flight.kind, flight.from, flight.to, flight.number, message.rank
-            )?;
-        }
-        for fan in &geometry.fans {
-            writeln!(f, "fan of {}", fan.couriers.len())?;
-        }
-        for loss in &geometry.losses {
-            writeln!(f, "lost {} {:?} {:.0} %", loss.message, loss.end, loss.age * 100.0)?;
-        }
-        Ok(())
-    }
 }

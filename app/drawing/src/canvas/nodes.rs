@@ -235,17 +235,6 @@ impl<'a> CanvasPainter<'a> {
         }
     }
 
-    /// Paints the text in and beside the actors, and their queue length indicators. An actor's text is dimmed if `is_dimmed`
-    /// returns true for it.
-    pub fn paint_actor_texts(
-        &mut self,
-        labels: &LabelCache,
-        texts: &PlacedCanvasTexts,
-        is_dimmed: impl Fn(ActorId) -> bool,
-    ) {
-        self.paint_texts_in_regions(&[], labels, texts, &is_dimmed);
-    }
-
     /// Like [`CanvasPainter::paint_actor_texts`], but for a canvas with frames (`regions`) around sites or groups. Text that is
     /// painted on a backdrop uses the frame's fill colour when it lies inside a frame.
     pub(super) fn paint_texts_in_regions(
@@ -386,14 +375,9 @@ pub fn role_with_article(names: DisplayNames, role: Role) -> String {
 }
 
 /// Returns an actor's name for screen readers, such as `Node n1, leader, term 1`. `version_word` is the protocol's word for a
-/// period of leadership, such as "term" or "view". If it is empty, the number is left out.
-pub fn accessible_name(actor: &ActorView, version_word: &str) -> String {
-    accessible_name_in_lab_terms(actor, version_word, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "spare")
-}
-
-/// Like [`accessible_name`], but takes the title of the actor's role from the lab's `names`. `unstarted_label` is the status to
-/// report for a node that has never been started.
-pub(super) fn accessible_name_in_lab_terms(
+/// period of leadership, such as "term" or "view". If it is empty, the number is left out. `unstarted_label` is the status of a node that
+/// has never been started.
+pub(super) fn accessible_name(
     actor: &ActorView,
     version_word: &str,
     names: DisplayNames,
@@ -429,14 +413,8 @@ pub(super) fn accessible_name_in_lab_terms(
     name
 }
 
-/// Returns the body of an actor's tooltip, with one line per detail, such as its disk fault, queue length or clock offset.
-pub fn actor_tooltip_body(actor: &ActorView) -> String {
-    actor_tooltip_in_lab_terms(actor, DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES)
-}
-
-/// Returns the body of an actor's tooltip, like [`actor_tooltip_body`], but takes the title of its Byzantine behaviour from the
-/// lab's `names`.
-pub(super) fn actor_tooltip_in_lab_terms(actor: &ActorView, names: DisplayNames) -> String {
+/// Returns the body of an actor's tooltip. The lab's `names` supply the title of its Byzantine behaviour.
+pub(super) fn actor_tooltip(actor: &ActorView, names: DisplayNames) -> String {
     let mut text = String::new();
     let mut add = |line: &str| {
         if !text.is_empty() {

@@ -1,6 +1,6 @@
 //! Network partitions on the canvas: the dashed line that shows a partition, and the commands for a line that the user draws.
 //!
-//! An active partition is drawn along the curve that is equidistant from its two sides. [`partition_boundary_curves`] traces that curve on a
+//! An active partition is drawn along the curve that is equidistant from its two sides. [`curves_around_links`] traces that curve on a
 //! grid, keeps the parts that lie between linked nodes, and smooths them. [`partition_commands`] does the reverse: it expresses the
 //! links that a drawn line crosses in as few `cut` commands as possible. It uses groups if the line separates the nodes, and
 //! the individual links otherwise.
@@ -193,16 +193,6 @@ const MIN_BOUNDARY_PASSAGE: f32 = 6.0;
 /// In a larger cluster, it would take too long to lead a boundary round every link.
 const MAX_NODES_WITH_AVOIDED_LINKS: usize = 16;
 
-/// Returns the polylines that mark the boundary between two sides of a partition. Each side lists its actors as `(centre,
-/// radius)`. The lines are equidistant from both sides, and are trimmed to the parts near or between `crossing_links`.
-pub fn partition_boundary_curves(
-    first_side: &[(Pos2, f32)],
-    second_side: &[(Pos2, f32)],
-    crossing_links: &[[Pos2; 2]],
-) -> Vec<Vec<Pos2>> {
-    curves_around_links((first_side, &[]), (second_side, &[]), crossing_links)
-}
-
 /// The actors on one side of a boundary, each as `(centre, radius)`, and the links among them that the boundary must not cross.
 type Side<'a> = (&'a [(Pos2, f32)], &'a [[Pos2; 2]]);
 
@@ -230,7 +220,8 @@ pub(super) fn avoidable_links(nodes: &[(u8, Pos2, f32)], actors: &[(u8, Pos2, f3
     links.iter().copied().filter(is_avoidable).collect()
 }
 
-/// Like [`partition_boundary_curves`], but a side's own links count as part of it.
+/// Returns the polylines that mark the boundary between two sides of a partition. The lines are equidistant from both sides, and
+/// are trimmed to the parts near or between `crossing_links`.
 pub(super) fn curves_around_links(
     (first_side, first_links): Side<'_>,
     (second_side, second_links): Side<'_>,
@@ -466,7 +457,7 @@ mod tests {
         let one = [(pos2(100.0, 200.0), 28.0)];
         let other = [(pos2(300.0, 100.0), 28.0), (pos2(400.0, 200.0), 28.0), (pos2(300.0, 320.0), 28.0)];
         let links: Vec<[Pos2; 2]> = other.iter().map(|(at, _)| [one[0].0, *at]).collect();
-        let lines = partition_boundary_curves(&one, &other, &links);
+        let lines = curves_around_links((&one, &[]), (&other, &[]), &links);
         assert_eq!(lines.len(), 1, "{lines:?}");
         for link in &links {
             assert!(
@@ -474,7 +465,7 @@ mod tests {
                 "{link:?}"
             );
         }
-        assert!(partition_boundary_curves(&one, &[], &links).is_empty());
+        assert!(curves_around_links((&one, &[]), (&[], &[]), &links).is_empty());
     }
 
     #[test]
@@ -505,7 +496,7 @@ mod tests {
         let at = |x: f32, y: f32| (pos2(x, y), 20.0);
         let (one, other) = ([at(0.0, 0.0), at(200.0, 200.0)], [at(200.0, 0.0), at(0.0, 200.0)]);
         let links: Vec<[Pos2; 2]> = one.iter().flat_map(|a| other.iter().map(|b| [a.0, b.0])).collect();
-        let lines = partition_boundary_curves(&one, &other, &links);
+        let lines = curves_around_links((&one, &[]), (&other, &[]), &links);
         for link in links {
             assert!(lines.iter().any(|line| first_crossing_fraction(link, line).is_some()), "{link:?}");
         }

@@ -144,16 +144,6 @@ impl LineBatch {
         );
     }
 
-    /// Adds a filled rectangle.
-    pub fn add_filled_rect(&mut self, rect: Rect, colour: Color32) {
-        self.mesh.add_colored_rect(rect, colour);
-    }
-
-    /// The number of triangles in the mesh.
-    pub fn triangle_count(&self) -> usize {
-        self.mesh.indices.len() / 3
-    }
-
     /// Converts the batch into a shape.
     pub fn into_shape(self) -> Shape {
         if self.mesh.is_empty() { Shape::Noop } else { Shape::mesh(self.mesh) }
@@ -188,7 +178,7 @@ mod tests {
         let mut lines = LineBatch::with_capacity(3);
         lines.add_segment([Pos2::ZERO, pos2(10.0, 0.0)], 1.0, Color32::WHITE);
         lines.add_segment([Pos2::ZERO, Pos2::ZERO], 1.0, Color32::WHITE);
-        assert_eq!(lines.triangle_count(), 4);
+        assert_eq!(lines.mesh.indices.len(), 4 * 3);
         assert!(matches!(lines.into_shape(), Shape::Mesh(_)));
         assert!(matches!(LineBatch::default().into_shape(), Shape::Noop));
     }

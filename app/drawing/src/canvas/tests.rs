@@ -8,7 +8,8 @@ use sim::lab::roster::{ActorIcon, Roster, node_ids};
 use sim::{ClusterView, Time, TimelineData};
 
 use super::network_geometry::{
-    FirstMessageTimeByLink, NetworkGeometry, NetworkGeometryDump, NetworkGeometryInputs, PartitionBoundary,
+    DeliveryState, FirstMessageTimeByLink, LinkFault, NetworkGeometry, NetworkGeometryInputs,
+    PartitionBoundary,
 };
 use super::overlap::{ElementOutline, PaintedElementKind};
 use super::sample::{self, c, n};
@@ -524,5 +525,55 @@ fn a_real_run() {
             painted.pixels.contains(&theme::Palette::for_theme(true).leader),
             "somebody leads at {ms} ms"
         );
+    }
+}
+
+/// Formats a [`NetworkGeometry`] as text for tests, with one line per link, message, broadcast and lost message.
+struct NetworkGeometryDump<'a>(&'a NetworkGeometryInputs<'a>, &'a NetworkGeometry);
+
+impl std::fmt::Display for NetworkGeometryDump<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let NetworkGeometryDump(scene, geometry) = self;
+        for link in &geometry.links {
+            let (a, b) = link.pair;
+            write!(f, "link {a}-{b}")?;
+            match link.cut {
+                [true, true] => write!(f, " cut")?,
+                [true, false] => write!(f, " cut {a}→{b}")?,
+                [false, true] => write!(f, " cut {b}→{a}")?,
+                [false, false] => {}
+            }
+            match link.trouble {
+                Some(LinkFault::Degraded) => write!(f, " poor")?,
+                Some(LinkFault::HoldsMessages) => write!(f, " held")?,
+                None => {}
+            }
+            if !link.route.is_straight() {
+                write!(f, " bowed {:.0}", link.route.bend)?;
+            }
+            writeln!(f, "{}", if link.selected { " selected" } else { "" })?;
+        }
+        for message in &geometry.messages {
+            let Some(flight) = scene.view.in_flight.get(message.flight) else { continue };
+            let [from, to] = scene.route_between(flight.from, flight.to).unwrap_or_default().ends;
+            let part = message.flown / from.distance(to).max(1.0);
+            let place = match message.place {
+                DeliveryState::InFlight => format!("{:.0} %", part * 100.0),
+                DeliveryState::Held => "held".into(),
+                DeliveryState::Waiting(before) => format!("waits behind {before}"),
+            };
+            writeln!(
+                f,
+                "{} {}→{} #{} {place} {:?}",
+                flight.kind, flight.from, flight.to, flight.number, message.rank
+            )?;
+        }
+        for fan in &geometry.fans {
+            writeln!(f, "fan of {}", fan.couriers.len())?;
+        }
+        for loss in &geometry.losses {
+            writeln!(f, "lost {} {:?} {:.0} %", loss.message, loss.end, loss.age * 100.0)?;
+        }
+        Ok(())
     }
 }

@@ -13,8 +13,8 @@
 
 pub mod chart;
 pub(crate) mod chart_painter;
-pub mod line_style;
-pub mod scale;
+pub(crate) mod line_style;
+pub(crate) mod scale;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod svg;
 pub mod time_series;

@@ -13,7 +13,7 @@
 #![allow(clippy::disallowed_methods, reason = "pixels are made here, of any colour")]
 
 #[cfg(test)]
-pub mod kittest;
+pub(crate) mod kittest;
 mod screenshot;
 mod svg;
 #[cfg(test)]

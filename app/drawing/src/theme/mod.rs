@@ -48,30 +48,6 @@ pub fn set_theme_preference(context: &Context, preference: ThemePreference) {
     context.set_theme(preference);
 }
 
-/// Returns the preference that follows `preference` when the user cycles through the themes. On a dark system the order is
-/// System, Light, Dark, and on a light one it is System, Dark, Light, so the first change is always visible.
-pub fn next_theme_preference(preference: ThemePreference, system_is_dark: bool) -> ThemePreference {
-    let (differs, equals) = if system_is_dark {
-        (ThemePreference::Light, ThemePreference::Dark)
-    } else {
-        (ThemePreference::Dark, ThemePreference::Light)
-    };
-    match preference {
-        ThemePreference::System => differs,
-        chosen if chosen == differs => equals,
-        ThemePreference::Light | ThemePreference::Dark => ThemePreference::System,
-    }
-}
-
-/// The display name of a theme preference.
-pub const fn theme_preference_name(preference: ThemePreference) -> &'static str {
-    match preference {
-        ThemePreference::System => "System",
-        ThemePreference::Light => "Light",
-        ThemePreference::Dark => "Dark",
-    }
-}
-
 /// Switches all controls between touch size and mouse size.
 pub fn set_touch_mode(context: &Context, touch: bool) {
     let height = if touch { spacing::TOUCH_CONTROL_HEIGHT } else { spacing::CONTROL_HEIGHT };
@@ -268,17 +244,6 @@ mod tests {
                 .drop_without_applying_deltas();
             assert_eq!(seen, Some((dark, Palette::for_theme(dark).panel)));
             assert_eq!(palette_of(&context).dark, dark);
-        }
-    }
-
-    #[test]
-    fn three_presses_cycle_back_to_the_system_theme() {
-        for system_is_dark in [true, false] {
-            let first = next_theme_preference(ThemePreference::System, system_is_dark);
-            assert_eq!(first == ThemePreference::Light, system_is_dark, "the first press is seen");
-            let second = next_theme_preference(first, system_is_dark);
-            assert!(second != first && second != ThemePreference::System);
-            assert_eq!(next_theme_preference(second, system_is_dark), ThemePreference::System);
         }
     }
 

@@ -25,21 +25,21 @@
 //! By default the timeline shows leaders, faults and client results, and as many messages as remain legible. Labels never
 //! overlap.
 
-pub mod arrows;
+pub(crate) mod arrows;
 pub mod axis;
 mod bar;
 mod frame;
 mod hit_testing;
 mod input;
 mod lane_focus;
-pub mod lane_layout;
-pub mod message_rate;
+pub(crate) mod lane_layout;
+pub(crate) mod message_rate;
 mod milestones;
-pub mod operations;
-pub mod paint;
+pub(crate) mod operations;
+pub(crate) mod paint;
 #[cfg(test)]
 mod tests;
-pub mod viewport;
+pub(crate) mod viewport;
 mod zoom;
 
 use actions::TimelineAutoFitTarget;

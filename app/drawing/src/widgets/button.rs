@@ -300,20 +300,6 @@ const DROPDOWN_LABEL_GAP: f32 = 7.0;
 /// The total horizontal padding of a dropdown button, in points.
 const DROPDOWN_PADDING: f32 = 30.0;
 
-/// The width of a [`dropdown_button`] that is not elided.
-pub fn dropdown_width(ui: &Ui, label: &str, note: &str) -> f32 {
-    let palette = theme::palette(ui);
-    let strong = layout_single_line(ui, label, label_font(), palette.text, f32::INFINITY).size().x;
-    let soft = layout_single_line(
-        ui,
-        note,
-        theme::text_font(TextSize::Body, FontWeight::Regular),
-        palette.soft,
-        f32::INFINITY,
-    );
-    strong + DROPDOWN_LABEL_GAP + soft.size().x + spacing::SMALL_ICON_SIZE + DROPDOWN_PADDING
-}
-
 /// Shows a dropdown button with the current choice, a quieter note and a chevron: `Raft  key-value store ⌄`. Attach a menu to the
 /// response.
 pub fn dropdown_button(ui: &mut Ui, label: &str, note: &str) -> Response {

@@ -61,19 +61,6 @@ pub struct CodeEditor<'a> {
     language: Option<Language>,
 }
 
-/// Shows a code editor that is twelve lines high. `error_line` is the line that has an error, counting from 1.
-pub fn fixed_height_code_editor(
-    ui: &mut Ui,
-    id: Id,
-    text: &mut String,
-    error_line: Option<u32>,
-    accessible_name: &str,
-) -> Response {
-    let size = vec2(ui.available_width(), 12.0 * TextSize::Secondary.line_height() + TEXT_MARGIN.sum().y);
-    ui.allocate_ui(size, |ui| CodeEditor::new(id, accessible_name).error_line(error_line).show(ui, text))
-        .inner
-}
-
 impl<'a> CodeEditor<'a> {
     /// Creates an editor with no marked lines. `accessible_name` is its label for screen readers.
     pub fn new(id: Id, accessible_name: &'a str) -> Self {

@@ -21,8 +21,8 @@ pub mod tree;
 pub(crate) mod view_tabs;
 
 pub use button::{
-    Button, dropdown_button, dropdown_width, icon_button, primary_button, round_button, search_button,
-    secondary_button, shortcut_button, text_link, wrapped_link,
+    Button, dropdown_button, icon_button, primary_button, round_button, search_button, secondary_button,
+    shortcut_button, text_link, wrapped_link,
 };
 pub use button::{link_width, step_button};
 pub use chip::fault_chip_width;
@@ -34,7 +34,7 @@ pub use chip::{
 pub use choice::tab_bar_min_width;
 pub use choice::{checkbox_row, radio_row, segmented_control, step_progress_dots, tab_bar};
 pub use choice::{progress_dot_rect, progress_dots, responsive_option_picker, sized_radio_row};
-pub use code::{CodeEditor, fixed_height_code_editor};
+pub use code::CodeEditor;
 pub use code::{highlight, token_format};
 pub use code_row::{code_row, code_row_height, code_row_lines, wrapped_code_row};
 pub use field::{slider, text_field};

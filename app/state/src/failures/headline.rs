@@ -9,9 +9,9 @@ use run::story::Harm;
 use run::verdict::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus};
 use run::verdict::guarantees;
 use run::{LiveVerdict, Playback};
-use sim::lab::{Invariant, InvariantMode, Quorum};
+use sim::lab::Quorum;
 use sim::view::{ActorStatus, ClusterView};
-use sim::{ActorId, EventId, Time};
+use sim::{ActorId, EventId};
 
 use crate::State;
 use crate::workbench::faults::separates;
@@ -420,21 +420,4 @@ fn guarantee_holds_text(guarantee: Guarantee) -> String {
         }
         _ => GUARANTEES_HOLD_TEXT.to_owned(),
     }
-}
-
-/// The violated invariants that are not also listed as guarantees, each with the event and time of its violation.
-pub fn violated_invariants_excluding_guarantees(
-    playback: &Playback,
-) -> Vec<(&'static Invariant, EventId, Time)> {
-    let is_listed =
-        |name: &str| playback.guarantee_statuses().iter().any(|promise| promise.guarantee == name);
-    let standings = playback.invariant_statuses().into_iter();
-    let always = standings
-        .filter(|(invariant, _)| invariant.mode == InvariantMode::Always && !is_listed(invariant.name));
-    always
-        .filter_map(|(invariant, standing)| {
-            let (event, at, _) = standing.broken?;
-            Some((invariant, event, at))
-        })
-        .collect()
 }

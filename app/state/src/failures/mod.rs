@@ -1,7 +1,7 @@
 //! What the window knows about a failure: its verdict, story and hints, the search for one, and comparisons with other runs.
 
 pub(super) mod alerts;
-pub mod alternative_runs;
+pub(crate) mod alternative_runs;
 pub mod comparison;
 pub mod fix_check;
 pub mod headline;

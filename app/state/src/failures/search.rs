@@ -12,7 +12,7 @@ use lessons::assignment::judge::test_result::{TestFailure, TestOutcome};
 use lessons::assignment::judge::{Judge, Status};
 use run::search::failure_search::{
     CoverageReport, FailureSearch, FoundViolation, SearchBudget, SearchGoal, SearchProgress, ShrinkStats,
-    SingleFaultCoverage, Variation, describe_coverage, relevant_potholes,
+    Variation, describe_coverage, relevant_potholes,
 };
 use run::verdict::guarantees;
 use run::{Playback, Run};
@@ -145,13 +145,6 @@ impl ViolationSearch {
 
     fn is_open_early(&self, open_run: &Run) -> bool {
         self.was_opened_early && self.announced_failure.as_ref().is_some_and(|(run, ..)| run == open_run)
-    }
-
-    /// The progress of the exhaustive part of the search, which tries each possible single fault, such as one lost message or one
-    /// crash. `None` if there are no such faults to try. They are enumerated only for runs of at most
-    /// `MAX_EVENTS_FOR_EXHAUSTIVE_SEARCH` events.
-    pub fn single_fault_search_progress(&self) -> Option<SingleFaultCoverage> {
-        self.coverage.single_fault_progress
     }
 
     /// Whether the search has used its whole budget without finding a failure, and its runs had requests and could be checked.

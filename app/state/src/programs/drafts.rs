@@ -246,15 +246,6 @@ impl State {
         listed.split_off(first)
     }
 
-    /// Every program that the learner can get back to, in any lesson step, assignment or lab.
-    pub fn recoverable_programs(&self) -> Vec<&str> {
-        let ids = self.saved.entries().filter_map(|(key, _)| match key {
-            Key::Draft(id) => Some(id),
-            _ => None,
-        });
-        ids.flat_map(|id| self.saved.draft_versions(id)).collect()
-    }
-
     /// Whether `text` is an earlier draft that a draft from another window or device replaced.
     pub fn is_conflicting_draft(&self, text: &str) -> bool {
         self.saved.find_copy(CopyKind::Conflict, &self.draft_key(), text).is_some()

@@ -5,7 +5,7 @@ pub(super) mod code;
 pub(super) mod drafts;
 pub(super) mod external_program;
 pub mod language;
-pub mod linked_work;
+pub(crate) mod linked_work;
 mod opening;
 mod outside_file;
 pub mod zip;

@@ -1,6 +1,6 @@
 //! What is saved, restored or downloaded.
 
-pub mod backup;
+pub(crate) mod backup;
 mod browser_history;
 mod copies;
 pub mod deferred;
@@ -9,6 +9,6 @@ pub mod merge;
 pub mod progress_file;
 #[cfg(test)]
 mod released_tests;
-pub mod run_navigation;
+pub(crate) mod run_navigation;
 pub mod saved_state;
 pub(super) mod startup;

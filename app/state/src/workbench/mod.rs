@@ -11,4 +11,4 @@ pub(crate) mod opening_figure;
 pub mod playback_speed;
 mod selection;
 pub mod things_to_try;
-pub mod view_tabs;
+pub(crate) mod view_tabs;

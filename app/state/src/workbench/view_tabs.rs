@@ -151,11 +151,6 @@ impl State {
         }
     }
 
-    /// All the charts that are available for the run.
-    pub fn available_charts(&self) -> Vec<Plot> {
-        plot::available_plots(self.lab(), self.playback.trace())
-    }
-
     /// The IDs of the charts that are shown.
     pub fn selected_chart_ids(&self) -> Vec<String> {
         match self.saved.layout.chosen_tab_for_lab(self.lab()).and_then(|shelf| shelf.plots.clone()) {

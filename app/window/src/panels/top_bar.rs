@@ -20,8 +20,6 @@ use state::failures::headline::HeadlineSubject;
 use crate::files::web_app;
 use crate::panels::workbench::{mode_switch, scene_bar};
 
-/// The minimum width of the desktop top bar, in points, at which no label is shortened.
-pub const MIN_TOP_BAR_WIDTH: f32 = 690.0;
 /// The minimum width of the top bar at which the search button has a text label, in points.
 const MIN_WIDTH_FOR_SEARCH_LABEL: f32 = 760.0;
 /// The minimum width of the top bar at which the app's name appears beside the logo, in points.
@@ -240,11 +238,6 @@ pub fn show_landscape_phone_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Ac
             }
         });
     });
-}
-
-/// Attaches the main menu to `button`.
-pub fn attach_main_menu_popup(button: &Response, actions: &mut Vec<Action>) {
-    attach_phone_menu(button, None, actions);
 }
 
 /// Attaches the main menu to `button`. With `state`, it can also save a picture, because a phone has no “Share” button.

@@ -12,7 +12,7 @@ pub(crate) mod script;
 pub mod task;
 pub mod test_result;
 pub mod unmet;
-pub mod verdict;
+pub(crate) mod verdict;
 
 use failed_test::FailedTest;
 use goal::{Goal, GoalCheck, Shortfalls};

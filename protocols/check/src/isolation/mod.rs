@@ -5,13 +5,13 @@
 
 mod cycles;
 mod dependency_graph;
-pub mod evidence;
+pub(crate) mod evidence;
 mod explain;
 mod forced_orders;
 mod full_check;
 mod graph;
 mod headline;
-pub mod history;
+pub(crate) mod history;
 pub mod lattice;
 mod narrator;
 mod read_write_index;

@@ -16,8 +16,8 @@ mod overrides;
 pub mod paxos;
 pub mod pbft;
 pub mod raft;
-pub mod requests;
-pub mod store;
+mod requests;
+mod store;
 mod whiteboard_helpers;
 
 /// The source code of this crate's labs, for the app's code viewer.

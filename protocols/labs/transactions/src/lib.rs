@@ -18,9 +18,9 @@
 //!
 #![doc = include_str!("example.md")]
 
-pub mod bank;
+mod bank;
 mod collections;
-pub mod household;
+mod household;
 mod names;
 pub mod percolator;
 pub mod saga;

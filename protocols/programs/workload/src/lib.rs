@@ -50,7 +50,7 @@ mod response;
 mod service;
 #[cfg(test)]
 mod tests;
-pub mod topology;
+mod topology;
 mod violation_line;
 mod wording;
 

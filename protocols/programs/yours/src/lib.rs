@@ -36,7 +36,7 @@
 //! sentence that names the limit and the line. `web/manual/limits.md` lists the limits, and `limits.rs` and `budgets.rs` define
 //! them. The text of every error is hashed and must never change; `errors.rs` has the wording that users see.
 
-pub mod actors;
+mod actors;
 pub mod algorithms;
 pub mod checks;
 mod compare;

@@ -454,17 +454,10 @@ impl<'a> TraceExplainer<'a> {
         commands
     }
 
-    /// Explains how a violation came about, as steps in chronological order. They cover the counterexample's operations, the
-    /// commands and significant state changes that led to the last operation, and `decisive_step`, the event at which a planted
-    /// bug took effect. Other commands from the same period are added if the limit on steps allows.
-    ///
-    /// `needed_commands` are the events of the commands without which the violation does not occur.
-    pub fn explain_violation(
-        &self,
-        counterexample_operations: &[OperationId],
-        decisive_step: Option<&ExplanationStep>,
-        needed_commands: &[EventId],
-    ) -> Vec<ExplanationStep> {
+    /// Explains how a violation came about, as steps in chronological order. They cover the counterexample's operations, and
+    /// the commands and significant state changes that led to the last operation. Other commands from the same period are added
+    /// if the limit on steps allows.
+    pub fn explain_violation(&self, counterexample_operations: &[OperationId]) -> Vec<ExplanationStep> {
         let operations: Vec<_> = counterexample_operations
             .iter()
             .filter_map(|id| crate::format::history::find_operation(self.trace, *id))
@@ -484,16 +477,13 @@ impl<'a> TraceExplainer<'a> {
                 .unwrap_or_else(|| describe_outcome(operation, self.trace.names()));
             moments.extend(self.explanation_step(event, sentence).map(|step| (0, step)));
         }
-        moments.extend(decisive_step.map(|step| (0, step.clone())));
-        let needed = |event: EventId| needed_commands.contains(&event);
         let on_path = self.commands_influencing_causal_path(&path, first, last);
         let marks = self.trace.timeline.marks.iter();
         let within = |m: &&sim::trace::timeline_data::ExecutedCommand| {
-            (m.event >= first && m.event <= last || needed(m.event)) && !m.nothing_to_do
+            (first..=last).contains(&m.event) && !m.nothing_to_do
         };
         for mark in marks.filter(within).filter(|mark| !mark.is_client_request()) {
             let rank = match (on_path.contains(&mark.event), mark.by_chaos) {
-                _ if needed(mark.event) => 0,
                 (true, false) => 1,
                 (true, true) => 2,
                 (false, _) => 4,
@@ -510,7 +500,6 @@ impl<'a> TraceExplainer<'a> {
             .filter_map(|operation| operation.completed_by)
             .flat_map(|event| [Some(event), self.trace.event(event).map(|record| record.trigger)])
             .flatten()
-            .chain(decisive_step.map(|step| step.event))
             .collect();
         let is_notable = |fact: &sim::trace::FactRecord<'_>| {
             fact.is_key_event && path.contains(&fact.event) && !answers.contains(&fact.event)

@@ -151,11 +151,6 @@ impl ForecastSamplingPlan {
         })
     }
 
-    /// The guarantee or invariant whose violation is being analysed.
-    pub fn violated_property(&self) -> SearchGoal {
-        self.goal
-    }
-
     /// The time of the violation in the original run.
     pub fn base_run_violation_time(&self) -> Time {
         self.base_run_violation_time

@@ -2,7 +2,6 @@
 
 pub mod causal_cone;
 pub mod compare;
-pub mod counterfactual;
 pub mod explanation;
 pub mod failure_forecast;
 pub(crate) mod loss_cause;

@@ -533,11 +533,6 @@ impl Playback {
         self.undo_stack.last().map(|edit| edit.label.clone())
     }
 
-    /// The label of the edit that [`Self::redo`] would reapply, if any.
-    pub fn next_redo_label(&self) -> Option<String> {
-        self.redo_stack.last().map(|edit| edit.label.clone())
-    }
-
     /// Reverts the last edit and returns its label, or `None` if there is nothing to undo. The edited run stays available as a
     /// branch. If the edit created that branch, the parent becomes current again, including its commands after the fork. Call
     /// [`Playback::advance_seek_and_checks`] to get back to the current playback position.

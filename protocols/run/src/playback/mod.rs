@@ -36,11 +36,10 @@ pub use edit::{IssuedCommand, RunEditError, TimelineBranch};
 pub use keyframes::{DEFAULT_MEMORY_BUDGET_BYTES, EVENTS_PER_KEYFRAME};
 pub use seek::{PlaybackProgress, SignificantEventKind};
 
-use crate::explain::counterfactual::CounterfactualCauses;
 use crate::explain::explanation::{ExplanationStep, TraceExplainer};
 use crate::run::{ParsedRun, Run, enabled_commands, short_digest};
 use crate::search::failure_search::SearchGoal;
-use crate::story::{self, Harm, Task, Violated};
+use crate::story::{Harm, Violated};
 use crate::verdict::blame;
 use crate::verdict::guarantee_status::{
     GuaranteeStatus, GuaranteeViolation, InvariantGuaranteeStatus, ViolationCause,
@@ -51,7 +50,7 @@ use crate::verdict::outage::Outage;
 use edit::UndoEntry;
 use keyframes::Keyframes;
 use sim::command::{Command, TimedCommand};
-use sim::ids::{ActorId, EventId, OperationId};
+use sim::ids::{ActorId, EventId};
 use sim::lab::parameter::Parameters;
 use sim::lab::roster::Roster;
 use sim::lab::{Invariant, InvariantMode, InvariantStatus, Lab, MeasureSpec, Simulation};
@@ -102,7 +101,6 @@ pub struct Playback {
     max_events: u64,
     checker: LiveChecker,
     shown_moment_cache: ShownMomentCache,
-    violation_cause_searches: CounterfactualSearches,
     branches: Vec<TimelineBranch>,
     current_branch_index: usize,
     undo_stack: Vec<UndoEntry>,
@@ -134,19 +132,6 @@ struct ShownMomentCache {
     harm: OnceCell<Option<Harm>>,
     board: OnceCell<Option<crate::moves::Board>>,
     played_moves: OnceCell<Vec<crate::moves::PlayedMove>>,
-}
-
-/// The maximum number of violations in one run for which alternative runs are simulated to find the cause.
-const MAX_COUNTERFACTUAL_SEARCHES_PER_RUN: usize = 6;
-
-/// The finished and ongoing searches for the causes of this run's violations. Each search simulates alternative versions of the
-/// run.
-#[derive(Default)]
-struct CounterfactualSearches {
-    /// The version of the trace that the results belong to. See [`Playback::trace_version`].
-    trace_version: u64,
-    finished_searches: Vec<CounterfactualCauses>,
-    current_search: Option<Task<CounterfactualCauses>>,
 }
 
 /// The approximate memory use of a playback.
@@ -186,7 +171,6 @@ impl Playback {
             max_events: DEFAULT_MAX_EVENTS,
             checker,
             shown_moment_cache: ShownMomentCache::default(),
-            violation_cause_searches: CounterfactualSearches::default(),
             branches: vec![branch],
             current_branch_index: 0,
             undo_stack: Vec::new(),
@@ -343,12 +327,6 @@ impl Playback {
     /// Returns each invariant with its status at the moment shown.
     pub fn invariant_statuses(&self) -> Vec<(&'static Invariant, InvariantStatus)> {
         self.lab().invariants().iter().zip(self.shown_simulation().standings().iter().cloned()).collect()
-    }
-
-    /// Checks every invariant from scratch against the cluster's state at the current playback position, which is slow. Returns
-    /// the ID of each violated invariant and a description of the violation.
-    pub fn scan_for_violations(&self) -> Vec<(&'static str, String)> {
-        self.shown_simulation().scan()
     }
 
     /// Returns the URL fragment (the part after `#`) of a link that opens this run at the current playback position.
@@ -538,10 +516,7 @@ impl Playback {
         let broken = matches!(self.first_checked_guarantee_verdict(), LiveVerdict::Broken { .. });
         let evidence = self.shown_moment_cache.counterexample.get_or_init(|| {
             let mut evidence = self.checker.first_checked_guarantee_counterexample(&self.trace)?;
-            let decisive = self.find_counterfactual_causes(|found| {
-                found.goal == SearchGoal::Guarantee(self.checker.main().name())
-            });
-            evidence.moments = self.explain_operations(&evidence.operations, decisive);
+            evidence.moments = self.trace_explainer().explain_violation(&evidence.operations);
             Some(evidence)
         });
         evidence.as_ref().filter(|_| broken)
@@ -570,71 +545,6 @@ impl Playback {
         }
     }
 
-    /// Continues to look for the causes of the violations up to the moment shown, by simulating about `max_events` events of
-    /// alternative runs. Returns false when there is nothing left to search. [`Playback::counterexample`] and
-    /// [`Playback::explain_event`] include each cause as soon as it is found.
-    pub fn advance_counterfactual_searches(&mut self, max_events: u64) -> bool {
-        if self.violation_cause_searches.trace_version != self.trace_version {
-            self.violation_cause_searches = CounterfactualSearches {
-                trace_version: self.trace_version,
-                ..CounterfactualSearches::default()
-            };
-        }
-        let mut search = match self.violation_cause_searches.current_search.take() {
-            Some(search) => search,
-            None => {
-                let mut broken = self.all_violations();
-                broken.retain(|(goal, ..)| {
-                    self.find_counterfactual_causes(|found| found.goal == *goal).is_none()
-                });
-                let next = broken.into_iter().min_by_key(|(_, _, event)| *event);
-                match next.filter(|_| {
-                    self.violation_cause_searches.finished_searches.len()
-                        < MAX_COUNTERFACTUAL_SEARCHES_PER_RUN
-                }) {
-                    Some((goal, ..)) => {
-                        let all = self.violations();
-                        let id = goal.guarantee_id(self.lab());
-                        let Some(violated) = all.iter().find(|it| it.id == id) else { return false };
-                        let harm = Harm::of_violation(&self.run, &self.trace, violated, &all);
-                        let start = |meter| story::counterfactual_causes(self.run.clone(), harm, goal, meter);
-                        Task::new(&self.run, story::DEFAULT_BUDGET, start)
-                    }
-                    None => return false,
-                }
-            }
-        };
-        if let Some(causes) = search.advance(max_events) {
-            self.violation_cause_searches.finished_searches.push(causes);
-            self.shown_moment_cache.counterexample.take();
-        } else {
-            self.violation_cause_searches.current_search = Some(search);
-        }
-        true
-    }
-
-    /// The number of violations for which the counterfactual search for a cause has finished. Explanations may gain detail
-    /// whenever it increases.
-    pub fn finished_counterfactual_search_count(&self) -> usize {
-        if self.violation_cause_searches.trace_version == self.trace_version {
-            self.violation_cause_searches.finished_searches.len()
-        } else {
-            0
-        }
-    }
-
-    /// Returns the first set of causes found for a violation that satisfies `matches`. Causes are found by simulating variants of
-    /// the run (see [`Playback::advance_counterfactual_searches`]). Those found for an older version of the trace are ignored.
-    pub fn find_counterfactual_causes(
-        &self,
-        matches: impl Fn(&CounterfactualCauses) -> bool,
-    ) -> Option<&CounterfactualCauses> {
-        self.violation_cause_searches
-            .finished_searches
-            .iter()
-            .find(|found| self.violation_cause_searches.trace_version == self.trace_version && matches(found))
-    }
-
     // --- explanations ---
 
     fn trace_explainer(&self) -> TraceExplainer<'_> {
@@ -643,31 +553,7 @@ impl Playback {
 
     /// Explains an event as a short chain of causes, starting with the event itself and going back in time.
     pub fn explain_event(&self, event: EventId) -> Vec<ExplanationStep> {
-        let mut steps = self.trace_explainer().explain_event(event);
-        let decisive =
-            self.find_counterfactual_causes(|found| found.broken == event && found.mistake.is_some());
-        if let Some(mistake) = decisive.and_then(|found| found.mistake.clone()) {
-            // Steps are ordered newest first. The decisive step replaces the less informative step for the same event.
-            let index = steps.iter().position(|step| step.event <= mistake.event).unwrap_or(steps.len());
-            if steps.get(index).is_some_and(|step| step.event == mistake.event) {
-                steps.remove(index);
-            }
-            steps.insert(index, mistake);
-        }
-        self.attach_decision_notes(steps)
-    }
-
-    /// Explains how `operations` got their results, as steps in chronological order. `decisive` optionally holds a violation's
-    /// causes, found by simulating variants of the run. The explanation then also uses the event at which the bug did its damage,
-    /// and the commands without which the violation does not occur.
-    pub fn explain_operations(
-        &self,
-        operations: &[OperationId],
-        decisive: Option<&CounterfactualCauses>,
-    ) -> Vec<ExplanationStep> {
-        let decisive_step = decisive.and_then(|decisive| decisive.mistake.as_ref());
-        let needed_commands = decisive.map_or(&[][..], |decisive| &decisive.needed);
-        self.trace_explainer().explain_violation(operations, decisive_step, needed_commands)
+        self.attach_decision_notes(self.trace_explainer().explain_event(event))
     }
 
     /// Explains why `actor` has the role, such as leader, that it took at event `since`. For a leader that has been replaced, the

@@ -11,12 +11,10 @@ use super::reruns::{Meter, Reruns};
 use super::steps::Narrator;
 use super::topic::{RELATED, subjects_of_facts};
 use super::{Fix, SmallerRun, Story, faults, fix, program};
-use crate::explain::counterfactual::CounterfactualCauses;
-use crate::explain::explanation::{ExplanationStep, TraceExplainer};
 use crate::run::{Run, enabled_commands};
-use crate::search::failure_search::{SearchGoal, expand_random_faults_to_commands};
+use crate::search::failure_search::expand_random_faults_to_commands;
 use sim::command::chaos::ChaosLevel;
-use sim::command::{Command, LinkSelector, TimedCommand};
+use sim::command::{Command, LinkSelector};
 use sim::ids::EventId;
 use sim::kit::pluralize;
 use sim::rules::RuleCard;
@@ -228,44 +226,4 @@ fn add_scene(story: &mut Story, narrator: &Narrator<'_>, conclusion: Conclusion<
         Conclusion { has_letters: true, ..conclusion }.add_to(&mut lettered);
         story.lettered_conclusions = lettered.conclusions().map(str::to_owned).collect();
     }
-}
-
-/// Answers the narrower question of [`CounterfactualCauses`]: at which event did a pothole take effect, and which of the run's
-/// own commands are necessary?
-pub(crate) async fn counterfactual_causes(
-    run: Run,
-    harm: Harm,
-    goal: SearchGoal,
-    meter: Arc<Meter>,
-) -> CounterfactualCauses {
-    let mut causes =
-        CounterfactualCauses { goal, broken: harm.event, mistake: None, between: None, needed: Vec::new() };
-    let mut reruns = Reruns::new(meter, &harm, run.end.min(harm.at + mechanism::TOLERANCE));
-    let Some(failure) = reproduce(&mut reruns, &run, &harm).await else { return causes };
-    let remedy = fix::find(&reruns, &failure.run, &failure.trace, &failure.harm).await;
-    if let Some((change, pothole)) = remedy.and_then(|it| Some((it.change, it.change.pothole?)))
-        && let Some(event) = mechanism::bisect(&reruns, &failure, change).await
-    {
-        causes.between =
-            Some((failure.position_after_events(event.0), failure.position_after_events(event.0 + 1)));
-        let sentence =
-            format!(
-                "{}. If the bug “{}” had been fixed by this point, this violation would not have happened",
-                failure.trace.event(event).map_or_else(String::new, |it| TraceExplainer::new(&failure.trace)
-                    .describe_event(event, it)),
-                pothole.title
-            );
-        let at = failure.time_of(event);
-        causes.mistake = Some(ExplanationStep { at, event, sentence, note: None });
-    }
-    let minimal = conditions::minimize(reruns, &failure, mechanism::TOLERANCE, None).await;
-    let is_needed = |timed: &TimedCommand| {
-        minimal.is_proved
-            && !minimal.untested.contains(timed)
-            && !is_request(&timed.command)
-            && [&minimal.run, &run].iter().all(|it| it.commands.contains(timed))
-    };
-    causes.needed =
-        failure.commands().filter(|(_, timed, _)| is_needed(timed)).map(|(.., mark)| mark.event).collect();
-    causes
 }

@@ -46,7 +46,6 @@ mod topic;
 pub use file_line::FileLine;
 pub(crate) use harm::Violated;
 pub use harm::{Harm, HarmKind};
-pub(crate) use investigation::counterfactual_causes;
 pub(crate) use reruns::{Meter, Task};
 
 use crate::debug::Position;

@@ -201,12 +201,6 @@ fn choose_guarantees_to_check(
     (judged, promised, setting)
 }
 
-/// Returns the time limits that the consistency checkers enforce for `lab` with these parameters. One is how old a read's value
-/// may be under bounded staleness. The other is how long reads may disagree after the last write under convergence.
-pub fn checker_time_bounds(lab: &dyn Lab, parameters: &Parameters) -> ConsistencyOptions {
-    choose_guarantees_to_check(lab, parameters).2
-}
-
 impl LiveChecker {
     /// Creates the checkers for an empty history of this lab.
     pub fn new(lab: &'static dyn Lab, parameters: &Parameters) -> Self {

@@ -1,6 +1,5 @@
 //! Tests of explanations, stories and hints.
 
-pub(crate) mod counterfactual;
 pub(crate) mod hints;
 pub(crate) mod instruments;
 pub(crate) mod program_stories;

@@ -1,5 +1,5 @@
 //! Collections that keep a run deterministic, and cheap to copy.
 
-pub mod chunked_vec;
+pub(crate) mod chunked_vec;
 pub mod ordered;
 pub mod paged_vec;

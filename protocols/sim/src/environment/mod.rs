@@ -2,7 +2,7 @@
 
 pub mod budget;
 pub mod clock;
-pub mod disk;
+pub(crate) mod disk;
 pub mod groups;
 pub mod network;
 pub mod random;

@@ -359,12 +359,7 @@ impl<P: Protocol> Context<'_, P> {
         holds
     }
 
-    /// Aborts the node after this handler because of an error in the learner's program.
-    pub fn abort_with_program_error(&mut self, error: ProgramError) {
-        self.abort_at(files::Location { file: None, line: error.line }, error);
-    }
-
-    /// Like [`Self::abort_with_program_error`], for a program that may have several files. `location` is where the error's line is.
+    /// Aborts the node after this handler because of an error in the learner's program, at `location`.
     pub fn abort_at(&mut self, location: files::Location<'_>, error: ProgramError) {
         if self.abort_reason.is_none() {
             let reason = format!("{location}: {}", error.text).into();

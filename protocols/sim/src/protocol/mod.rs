@@ -1,7 +1,7 @@
 //! The interface between the kernel and a protocol. A protocol is plain state plus handlers, each of which takes one event and
 //! has effects only through a [`Context`]. A [`Monitor`] observes the run and checks the protocol's invariants.
 
-pub mod context;
+pub(crate) mod context;
 pub(crate) mod data;
 pub(crate) mod monitor;
 pub(crate) mod storage;

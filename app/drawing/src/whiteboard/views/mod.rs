@@ -16,14 +16,14 @@
 //! it. If a lab has several strips, their titles become tabs. Content that overflows scrolls by drag, wheel or arrow key.
 //! Strips show state without judging it, so they never use the verdict colours.
 
-pub mod bars;
-pub mod cells;
-pub mod clock_offsets;
+pub(crate) mod bars;
+pub(crate) mod cells;
+pub(crate) mod clock_offsets;
 mod formatting;
-pub mod gauges;
+pub(crate) mod gauges;
 pub(crate) mod hit_targets;
-pub mod ring;
-pub mod table;
+pub(crate) mod ring;
+pub(crate) mod table;
 
 #[cfg(test)]
 mod tests;

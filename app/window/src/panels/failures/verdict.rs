@@ -9,7 +9,6 @@ use drawing::theme::{self, TextSize, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{CornerRadius, Frame, Margin, Response, Sense, Stroke, StrokeKind, Ui, pos2, vec2};
 use run::Playback;
-use run::verdict::guarantee_status::GuaranteeStatus;
 use run::verdict::live_checker::CounterexampleOperation;
 use run::{Counterexample, LiveVerdict};
 use sim::kit::{capitalized, join_as_prose_list};
@@ -19,7 +18,7 @@ use sim::{EventId, OperationId, RunPosition};
 use state::State;
 use state::failures::headline::{HeadlineSubject, VerdictHeadline, unchecked_reason};
 
-use super::guarantees::{self, GuaranteeRow, clause_to_sentence};
+use super::guarantees::{self, clause_to_sentence};
 use super::story;
 
 /// Shows the verdict panel: the run's verdict, any counterexample and the list of guarantees.
@@ -370,22 +369,6 @@ fn show_counterexample_operation_box(
         }
     };
     response.on_hover_text(when)
-}
-
-/// Shows a guarantee's status icon and name. The name is the one that all labs share, even if the open lab has its own name for
-/// the guarantee.
-pub fn show_guarantee_status_row(ui: &mut Ui, status: &GuaranteeStatus) -> Response {
-    GuaranteeRow::from_status(status, run::verdict::guarantees::describe_standard_guarantee(status.guarantee))
-        .show_name_and_status(ui)
-}
-
-/// Returns text that says when and how a guarantee was violated, why it does not apply to this run, or both. Returns `None` if it
-/// applies and has held.
-pub fn describe_guarantee_status(status: &GuaranteeStatus) -> Option<String> {
-    let broken = status.broken.as_ref().map(|broken| format!("{}: {}", broken.at, broken.sentence));
-    let why_not = status.promised.not_offered_reason().map(str::to_owned);
-    let explanation: Vec<String> = broken.into_iter().chain(why_not).collect();
-    (!explanation.is_empty()).then(|| explanation.join(" "))
 }
 
 /// An operation's outcome as the inspector shows it.

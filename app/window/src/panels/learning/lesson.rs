@@ -33,8 +33,6 @@ use super::{
     ending, exercise, node_exercise, notes, pointing, recap, review, shopping_lists, step_dots, terms,
 };
 
-pub use super::step_dots::show_title_and_step;
-
 /// The height of the lesson panel, in points, below which it uses a compact layout that shows only the essentials.
 const COMPACT_PANEL_HEIGHT_THRESHOLD: f32 = 440.0;
 

@@ -1,10 +1,10 @@
 //! The panels of assignments and practice problems.
 
-pub mod assignment;
+pub(crate) mod assignment;
 mod handout;
 pub(crate) mod linked_work;
 pub(crate) mod named_tests;
 pub(super) mod practice;
 pub(crate) mod problem;
 pub(crate) mod puzzle;
-pub mod submission;
+pub(crate) mod submission;

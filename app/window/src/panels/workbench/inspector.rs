@@ -7,7 +7,7 @@ use drawing::canvas::nodes::role_with_article;
 use drawing::shortcuts::shortcut_label;
 use drawing::theme::{self, FontWeight, NodeRole, TextSize, spacing};
 use drawing::widgets::{self, Button};
-use eframe::egui::{Align, Label, Layout, Popup, Rect, Sense, Stroke, Ui, UiBuilder, vec2};
+use eframe::egui::{Align, Label, Popup, Rect, Sense, Stroke, Ui, vec2};
 use run::Playback;
 use run::debug::{self, Location, Root};
 use sim::kit::capitalized;
@@ -661,19 +661,6 @@ pub fn show_cluster_table(ui: &mut Ui, state: &State, actions: &mut Vec<Action>)
             ui.add(Label::new(theme::secondary_text(ui, told)).wrap());
         });
     }
-}
-
-/// Runs `add_contents` in a child UI that is clipped to `rect` and takes no space in the parent's layout.
-pub fn show_clipped_in<R>(
-    ui: &mut Ui,
-    rect: Rect,
-    id_salt: &str,
-    add_contents: impl FnOnce(&mut Ui) -> R,
-) -> R {
-    let layout = Layout::top_down(Align::Min);
-    let mut child = ui.new_child(UiBuilder::new().id_salt(id_salt).max_rect(rect).layout(layout));
-    child.set_clip_rect(rect.intersect(ui.clip_rect()));
-    add_contents(&mut child)
 }
 
 #[cfg(test)]

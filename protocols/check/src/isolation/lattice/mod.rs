@@ -4,10 +4,10 @@
 //! Everything here is tables and their transitive closures. A test recomputes the weakest models that each anomaly
 //! rules out. [`diagram`] lays the models out for drawing, and `descriptions` gives their display names and descriptions.
 
-pub mod anomalies;
+pub(crate) mod anomalies;
 mod descriptions;
-pub mod diagram;
-pub mod models;
+pub(crate) mod diagram;
+pub(crate) mod models;
 
 use serde::{Deserialize, Serialize};
 

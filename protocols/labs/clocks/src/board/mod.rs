@@ -40,24 +40,24 @@
 //! `card.md` states the rules, and lists how the lab differs from real systems.
 
 mod client;
-pub mod durable;
+pub(crate) mod durable;
 mod fact;
 #[cfg(test)]
 mod faulty_clock_tests;
 mod figures;
 pub mod invariants;
 mod lab;
-pub mod lease;
+pub(crate) mod lease;
 mod measure;
-pub mod message;
-pub mod monitor;
+pub(crate) mod message;
+pub(crate) mod monitor;
 mod names;
 mod notes;
-pub mod post;
+pub(crate) mod post;
 mod scan;
-pub mod server;
-pub mod settings;
-pub mod time_server;
+pub(crate) mod server;
+pub(crate) mod settings;
+pub(crate) mod time_server;
 mod view;
 mod whiteboard;
 

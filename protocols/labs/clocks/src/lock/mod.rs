@@ -26,23 +26,23 @@
 //!
 //! `card.md` states the rules, and lists how the lab differs from real systems.
 
-pub mod client;
+pub(crate) mod client;
 mod fact;
 mod figures;
-pub mod invariants;
+pub(crate) mod invariants;
 mod lab;
 mod measure;
-pub mod message;
-pub mod monitor;
+pub(crate) mod message;
+pub(crate) mod monitor;
 mod names;
 mod notes;
-pub mod redlock;
+pub(crate) mod redlock;
 mod scan;
-pub mod service;
-pub mod settings;
-pub mod shopping_list;
-pub mod store;
-pub mod token;
+pub(crate) mod service;
+pub(crate) mod settings;
+pub(crate) mod shopping_list;
+pub(crate) mod store;
+pub(crate) mod token;
 mod view;
 mod whiteboard;
 

@@ -27,20 +27,20 @@
 //!
 //! `card.md` states the rules, and lists how the lab differs from real systems.
 
-pub mod branch;
-pub mod channel;
+pub(crate) mod branch;
+pub(crate) mod channel;
 mod client;
 mod fact;
 mod figures;
-pub mod invariants;
+pub(crate) mod invariants;
 mod lab;
 mod measure;
-pub mod message;
-pub mod monitor;
+pub(crate) mod message;
+pub(crate) mod monitor;
 mod names;
 mod notes;
 mod scan;
-pub mod settings;
+pub(crate) mod settings;
 mod view;
 mod whiteboard;
 

@@ -26,27 +26,27 @@
 //! # Left out
 //! `card.md` lists the differences from Bitcoin and from Certificate Transparency.
 
-pub mod block;
+pub(crate) mod block;
 mod block_tree_diagram;
-pub mod byzantine;
+pub(crate) mod byzantine;
 mod client;
 mod confirmation;
 mod fact;
 mod figures;
 pub mod invariants;
 mod lab;
-pub mod log_node;
+pub(crate) mod log_node;
 mod measure;
-pub mod merkle_log;
-pub mod message;
-pub mod miner;
-pub mod monitor;
+pub(crate) mod merkle_log;
+pub(crate) mod message;
+pub(crate) mod miner;
+pub(crate) mod monitor;
 mod names;
 mod notes;
-pub mod payment;
+pub(crate) mod payment;
 mod scan;
-pub mod settings;
-pub mod shop;
+pub(crate) mod settings;
+pub(crate) mod shop;
 mod view;
 mod whiteboard;
 

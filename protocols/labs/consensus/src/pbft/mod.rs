@@ -29,23 +29,23 @@
 //! `card.md` lists the differences from the paper. Most are optimisations that do not affect safety. The state is small enough
 //! to transfer whole, and Byzantine clients gain nothing, because the store accepts any value from any client.
 
-pub mod byzantine;
+pub(crate) mod byzantine;
 mod catch_up;
 mod checkpoint;
 pub mod checks;
-pub mod client;
+pub(crate) mod client;
 pub(crate) mod display;
-pub mod durable;
-pub mod fact;
+pub(crate) mod durable;
+pub(crate) mod fact;
 mod former_quorums;
-pub mod keys;
+pub(crate) mod keys;
 mod lab;
-pub mod message;
+pub(crate) mod message;
 mod normal_case;
-pub mod replica;
-pub mod settings;
-pub mod signature_schemes;
-pub mod signed_messages;
+pub(crate) mod replica;
+pub(crate) mod settings;
+pub(crate) mod signature_schemes;
+pub(crate) mod signed_messages;
 mod view_change;
 
 use checks::invariants::Invariant;

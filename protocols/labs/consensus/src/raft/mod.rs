@@ -84,24 +84,24 @@
 
 mod byzantine;
 pub mod checks;
-pub mod client;
-pub mod configuration;
+pub(crate) mod client;
+pub(crate) mod configuration;
 pub(crate) mod display;
-pub mod durable;
+pub(crate) mod durable;
 mod election;
 mod exercises;
 mod extensions;
 pub mod fact;
 mod lab;
 mod leader_state;
-pub mod log;
+pub(crate) mod log;
 mod log_replication;
-pub mod message;
-pub mod node;
+pub(crate) mod message;
+pub(crate) mod node;
 mod persistence;
 mod planted_bugs;
 mod progress;
-pub mod settings;
+pub(crate) mod settings;
 mod state_machine;
 
 pub use exercises::NODE_EXERCISES;

@@ -46,25 +46,25 @@
 //! The rule card, `card.md`, lists them.
 
 pub(crate) mod client;
-pub mod config;
-pub mod durable;
+pub(crate) mod config;
+pub(crate) mod durable;
 pub(crate) mod fact;
 mod figures;
-pub mod invariants;
+pub(crate) mod invariants;
 mod lab;
 pub(crate) mod lost_writes;
-pub mod manager;
+pub(crate) mod manager;
 pub(crate) mod measure;
-pub mod message;
-pub mod monitor;
+pub(crate) mod message;
+pub(crate) mod monitor;
 mod names;
-pub mod reads;
+pub(crate) mod reads;
 mod scan;
-pub mod server;
-pub mod settings;
+pub(crate) mod server;
+pub(crate) mod settings;
 mod view;
 mod whiteboard;
-pub mod write_log;
+pub(crate) mod write_log;
 
 use client::ClientState;
 use config::{ChainConfig, ReplicaRole};

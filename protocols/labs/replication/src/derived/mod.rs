@@ -37,23 +37,23 @@
 //!
 //! See “Differences” in `card.md`.
 
-pub mod assistant;
-pub mod cache;
+pub(crate) mod assistant;
+pub(crate) mod cache;
 mod client;
-pub mod document;
-pub mod fact;
+pub(crate) mod document;
+pub(crate) mod fact;
 mod figures;
-pub mod follower;
-pub mod index;
-pub mod invariants;
+pub(crate) mod follower;
+pub(crate) mod index;
+pub(crate) mod invariants;
 mod lab;
 mod measure;
-pub mod message;
+pub(crate) mod message;
 mod monitor;
 mod names;
 mod scan;
-pub mod settings;
-pub mod store;
+pub(crate) mod settings;
+pub(crate) mod store;
 mod view;
 mod whiteboard;
 

@@ -38,24 +38,24 @@
 //! See “Differences” in `card.md`.
 
 mod anomalies;
-pub mod change;
+pub(crate) mod change;
 mod client;
-pub mod device;
-pub mod document;
+pub(crate) mod device;
+pub(crate) mod document;
 mod expected_contents;
 mod explain;
 mod fact;
 mod figures;
-pub mod invariants;
+pub(crate) mod invariants;
 mod lab;
-pub mod list;
+pub(crate) mod list;
 mod measure;
-pub mod message;
-pub mod monitor;
+pub(crate) mod message;
+pub(crate) mod monitor;
 mod names;
-pub mod replica;
+pub(crate) mod replica;
 mod scan;
-pub mod settings;
+pub(crate) mod settings;
 mod view;
 mod whiteboard;
 

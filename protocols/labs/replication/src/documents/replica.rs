@@ -140,9 +140,4 @@ impl Replica {
     pub(super) fn logged_change(&self, id: ChangeId) -> Option<&Arc<Change>> {
         self.change_log.iter().find(|it| it.id == id)
     }
-
-    /// Returns the latest change in the log.
-    pub fn latest_change(&self) -> Option<&Arc<Change>> {
-        self.change_log.last()
-    }
 }

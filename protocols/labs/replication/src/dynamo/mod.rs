@@ -66,23 +66,23 @@
 //! The rule card, `card.md`, lists them.
 
 pub mod checks;
-pub mod client;
-pub mod clock;
-pub mod coordinator;
+pub(crate) mod client;
+pub(crate) mod clock;
+pub(crate) mod coordinator;
 pub mod display;
-pub mod fact;
+pub(crate) mod fact;
 mod in_flight;
 mod lab;
-pub mod members;
-pub mod merkle_tree;
-pub mod message;
-pub mod node;
-pub mod repair;
+pub(crate) mod members;
+pub(crate) mod merkle_tree;
+pub(crate) mod message;
+pub(crate) mod node;
+pub(crate) mod repair;
 mod replica;
-pub mod ring;
-pub mod settings;
-pub mod store;
-pub mod version;
+pub(crate) mod ring;
+pub(crate) mod settings;
+pub(crate) mod store;
+pub(crate) mod version;
 
 use checks::invariants::Invariant;
 use client::ClientState;

@@ -9,7 +9,7 @@ use super::{Broker, BrokerResponse, Context, PartitionLog, RecordContent};
 use crate::caller::ReplyTo;
 use sim::prelude::*;
 
-pub use super::coordinator_state::{COORDINATOR_PARTITION, CoordinatorSnapshot, VolatileCoordinatorState};
+pub use super::coordinator_state::{COORDINATOR_PARTITION, CoordinatorSnapshot};
 
 impl CoordinatorSnapshot {
     /// Returns the state in the last record before offset `end_offset`, or the default state if there is none.

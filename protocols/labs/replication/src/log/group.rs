@@ -11,7 +11,7 @@ use super::{Broker, BrokerRequest, BrokerResponse, Context, Fact};
 use crate::caller::ReplyTo;
 use sim::prelude::*;
 
-pub use super::coordinator_state::{ConsumerGroup, MemberSessions};
+pub use super::coordinator_state::ConsumerGroup;
 
 impl ConsumerGroup {
     /// Returns the member that owns `partition`. Partitions are assigned round-robin.

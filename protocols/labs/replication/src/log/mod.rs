@@ -59,26 +59,26 @@
 //!
 //! The rule card, `card.md`, lists them.
 
-pub mod broker;
-pub mod checks;
-pub mod client;
-pub mod consumer;
-pub mod controller;
-pub mod coordinator;
+pub(crate) mod broker;
+pub(crate) mod checks;
+pub(crate) mod client;
+pub(crate) mod consumer;
+pub(crate) mod controller;
+pub(crate) mod coordinator;
 mod coordinator_state;
 pub(crate) mod display;
-pub mod durable;
+pub(crate) mod durable;
 mod fact;
 mod follower;
-pub mod group;
+pub(crate) mod group;
 mod lab;
-pub mod leader;
+pub(crate) mod leader;
 mod leader_state;
-pub mod message;
-pub mod metadata;
-pub mod records;
-pub mod settings;
-pub mod transaction;
+pub(crate) mod message;
+pub(crate) mod metadata;
+pub(crate) mod records;
+pub(crate) mod settings;
+pub(crate) mod transaction;
 
 use broker::{Broker, PartitionRole};
 use checks::invariants::Invariant;

@@ -15,7 +15,7 @@ use super::{Broker, BrokerRequest, BrokerResponse, Context, Fact, Message, Recor
 use crate::caller::ReplyTo;
 use sim::ActorId;
 
-pub use super::coordinator_state::{Transaction, TransactionMarker, TransactionMarkerProgress};
+pub use super::coordinator_state::{Transaction, TransactionMarker};
 
 impl Transaction {
     fn new(begin_request_id: u64, epoch: u64) -> Self {

@@ -46,22 +46,22 @@
 //! be modelled as a partition: `cut c3 | n1 n2 n3 n5 n6 n7`.
 
 mod client;
-pub mod durable;
+pub(crate) mod durable;
 mod fact;
 mod figures;
-pub mod invariants;
+pub(crate) mod invariants;
 mod lab;
-pub mod leader;
+pub(crate) mod leader;
 mod measure;
-pub mod message;
-pub mod monitor;
+pub(crate) mod message;
+pub(crate) mod monitor;
 mod names;
-pub mod node;
+pub(crate) mod node;
 mod prevote;
-pub mod region;
-pub mod replica;
+pub(crate) mod region;
+pub(crate) mod replica;
 mod scan;
-pub mod settings;
+pub(crate) mod settings;
 mod view;
 mod whiteboard;
 

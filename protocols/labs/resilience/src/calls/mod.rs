@@ -28,22 +28,22 @@
 //! See “Differences” in `card.md`. Sagas cover writes and idempotency, deadline propagation does nearly as well as cancellation,
 //! and scaling out would take longer than any run here.
 
-pub mod cache;
-pub mod caller;
-pub mod client;
+pub(crate) mod cache;
+pub(crate) mod caller;
+pub(crate) mod client;
 pub mod fact;
 mod figures;
 pub mod invariants;
 mod lab;
 mod measure;
-pub mod message;
-pub mod monitor;
+pub(crate) mod message;
+pub(crate) mod monitor;
 mod names;
-pub mod node;
+pub(crate) mod node;
 mod notes;
 pub mod overload_protection;
 mod scan;
-pub mod server;
+pub(crate) mod server;
 pub mod settings;
 mod view;
 mod whiteboard;

@@ -32,23 +32,23 @@
 //! # Left out
 //! See “Differences” in `card.md`.
 
-pub mod autoscaler;
-pub mod client;
-pub mod database;
-pub mod fact;
+pub(crate) mod autoscaler;
+pub(crate) mod client;
+pub(crate) mod database;
+pub(crate) mod fact;
 mod figures;
-pub mod instance;
+pub(crate) mod instance;
 pub mod invariants;
 mod lab;
 mod measure;
-pub mod message;
-pub mod monitor;
+pub(crate) mod message;
+pub(crate) mod monitor;
 mod names;
 mod notes;
-pub mod platform;
+pub(crate) mod platform;
 mod scan;
-pub mod settings;
-pub mod store;
+pub(crate) mod settings;
+pub(crate) mod store;
 mod view;
 mod whiteboard;
 

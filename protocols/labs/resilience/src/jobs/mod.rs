@@ -34,25 +34,25 @@
 //! See “Differences” in `card.md`. Compensation is covered by the saga lab.
 
 mod client;
-pub mod external_service;
+pub(crate) mod external_service;
 mod fact;
 mod figures;
 pub mod invariants;
-pub mod job;
+pub(crate) mod job;
 mod lab;
 mod measure;
-pub mod message;
-pub mod monitor;
+pub(crate) mod message;
+pub(crate) mod monitor;
 mod names;
 mod notes;
 mod scan;
-pub mod service;
-pub mod settings;
-pub mod store;
+pub(crate) mod service;
+pub(crate) mod settings;
+pub(crate) mod store;
 mod view;
 mod whiteboard;
-pub mod worker;
-pub mod workflow;
+pub(crate) mod worker;
+pub(crate) mod workflow;
 
 use client::ClientState;
 use external_service::ExternalService;

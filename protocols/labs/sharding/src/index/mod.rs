@@ -28,22 +28,22 @@
 //! See “Differences” in `card.md`.
 
 mod client;
-pub mod console;
+pub(crate) mod console;
 mod lab;
 mod measure;
 mod names;
 mod notes;
-pub mod server;
-pub mod storage;
+pub(crate) mod server;
+pub(crate) mod storage;
 mod view;
 mod whiteboard;
 
 // The first release had these modules, so their paths still work. Their contents are internal.
 pub mod fact;
-pub mod invariants;
-pub mod message;
-pub mod monitor;
-pub mod settings;
+pub(crate) mod invariants;
+pub(crate) mod message;
+pub(crate) mod monitor;
+pub(crate) mod settings;
 
 use client::StatelessClient;
 use console::OperatorConsole;

@@ -20,7 +20,6 @@ pub fn jump_consistent_hash(mut key: u64, buckets: u32) -> u32 {
 
 #[cfg(test)]
 mod tests {
-    use super::super::hash::fnv1a;
     use super::*;
     use sim::environment::random::finalize_hash;
 
@@ -46,7 +45,6 @@ mod tests {
         }
         let first: Vec<u32> = (0..16).map(|key| jump_consistent_hash(key, 8)).collect();
         assert_eq!(first, [0, 6, 6, 3, 1, 4, 5, 0, 4, 7, 7, 5, 1, 0, 5, 7]);
-        assert_eq!(jump_consistent_hash(fnv1a("中国".as_bytes()), 10), 5);
         assert_eq!(jump_consistent_hash(7, 0), 0);
     }
 

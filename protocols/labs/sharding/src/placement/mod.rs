@@ -10,13 +10,13 @@
 //! | [`maglev`]: a lookup table filled in turns | equal, ± one slot | slightly more than 1/n |
 //! | [`bounded`]: a ring that skips full nodes | at most c times the average | a few times 1/n |
 
-pub mod bounded;
-pub mod figures;
-pub mod hash;
-pub mod jump;
-pub mod maglev;
-pub mod rendezvous;
-pub mod ring;
+pub(crate) mod bounded;
+pub(crate) mod figures;
+pub(crate) mod hash;
+pub(crate) mod jump;
+pub(crate) mod maglev;
+pub(crate) mod rendezvous;
+pub(crate) mod ring;
 
 use hash::splitmix;
 use ring::HashRing;

@@ -27,28 +27,28 @@
 //! # Left out
 //! See “Differences” in `card.md`.
 
-pub mod client;
+pub(crate) mod client;
 mod durable;
 mod lab;
 mod map_change;
 mod measure;
-pub mod metadata_service;
+pub(crate) mod metadata_service;
 mod names;
 mod notes;
 mod plan;
 mod scan;
-pub mod server;
-pub mod shard_map;
+pub(crate) mod server;
+pub(crate) mod shard_map;
 mod tokens;
 mod view;
 mod whiteboard;
 
 // The first release had these modules, so their paths still work. Their contents are internal.
-pub mod fact;
-pub mod invariants;
-pub mod message;
-pub mod monitor;
-pub mod settings;
+pub(crate) mod fact;
+pub(crate) mod invariants;
+pub(crate) mod message;
+pub(crate) mod monitor;
+pub(crate) mod settings;
 
 use client::ClientState;
 use durable::{DiskRecord, DurableShards, ShardStatus, StoredShard};

@@ -1,13 +1,13 @@
 //! The bank workload shared by two-phase commit and sagas: accounts, money, clients, a write-ahead log and
 //! common views.
 
-pub mod client;
-pub mod deadline_timer;
+pub(crate) mod client;
+pub(crate) mod deadline_timer;
 pub(crate) mod names;
 pub(crate) mod refusals;
-pub mod response;
-pub mod views_and_metrics;
-pub mod write_ahead_log;
+pub(crate) mod response;
+pub(crate) mod views_and_metrics;
+pub(crate) mod write_ahead_log;
 
 pub use client::{AddressedRequest, Bank, BankCustomer, Client, ClientFact};
 pub use deadline_timer::DeadlineTimer;

@@ -5,13 +5,13 @@
 //! writes each read observed, which is all that the isolation checkers need. Once a household has spent its
 //! money, clients move on to the next one, so that the lists stay short.
 
-pub mod account;
-pub mod generator;
+pub(crate) mod account;
+pub(crate) mod generator;
 pub(crate) mod history;
 pub(crate) mod names;
-pub mod request;
+pub(crate) mod request;
 mod transaction_name;
-pub mod view;
+pub(crate) mod view;
 
 pub use account::{
     Account, LedgerEntries, LedgerEntry, balance, format_account, format_entries, insufficient_funds_text,

@@ -36,20 +36,20 @@
 
 mod client;
 mod fact;
-pub mod invariants;
+pub(crate) mod invariants;
 mod lab;
-pub mod log;
+pub(crate) mod log;
 mod measure;
-pub mod message;
-pub mod monitor;
+pub(crate) mod message;
+pub(crate) mod monitor;
 mod names;
 mod notes;
-pub mod orchestrator;
-pub mod order;
-pub mod outbox;
+pub(crate) mod orchestrator;
+pub(crate) mod order;
+pub(crate) mod outbox;
 mod scan;
-pub mod settings;
-pub mod shard;
+pub(crate) mod settings;
+pub(crate) mod shard;
 mod view;
 mod whiteboard;
 

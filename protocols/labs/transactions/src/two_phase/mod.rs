@@ -66,24 +66,24 @@
 //! See “Differences” in `card.md`. One-phase commit is omitted because it would hide the votes.
 
 mod client;
-pub mod coordinator;
+pub(crate) mod coordinator;
 mod exercises;
 mod fact;
 mod figure;
-pub mod invariants;
+pub(crate) mod invariants;
 mod lab;
-pub mod locks;
-pub mod log;
+pub(crate) mod locks;
+pub(crate) mod log;
 mod measure;
-pub mod message;
-pub mod monitor;
+pub(crate) mod message;
+pub(crate) mod monitor;
 mod names;
 mod narrate;
 mod notes;
 mod scan;
-pub mod settings;
-pub mod shard;
-pub mod transaction;
+pub(crate) mod settings;
+pub(crate) mod shard;
+pub(crate) mod transaction;
 mod view;
 mod whiteboard;
 

@@ -3,14 +3,14 @@
 mod binary;
 mod constructors;
 mod containers;
-pub mod elementary;
+pub(crate) mod elementary;
 mod functions;
 mod internals;
 mod json;
 mod native;
 mod objects;
 mod protocols;
-pub mod shortcuts;
+pub(crate) mod shortcuts;
 mod strings;
 
 use crate::heap::{Class, Handle, Heap, Object, Overrides, Text, Value};

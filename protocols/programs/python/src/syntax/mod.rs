@@ -1,6 +1,6 @@
 //! Turns source text into a syntax tree.
 
-pub mod ast;
+pub(crate) mod ast;
 mod expressions;
 mod lexer;
 mod parser;

@@ -3,7 +3,7 @@
 pub mod invariants;
 pub mod maelstrom;
 pub(crate) mod majority_monitor;
-pub mod monitor;
+pub(crate) mod monitor;
 pub(crate) mod own_invariants;
 pub(crate) mod registers;
 pub(crate) mod requirements;

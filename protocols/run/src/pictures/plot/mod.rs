@@ -19,7 +19,7 @@
 
 mod measures;
 mod series_builder;
-pub mod time_series;
+pub(crate) mod time_series;
 
 use crate::pictures::figure::distribution::round_up_to_nice_step;
 use crate::playback::Playback;

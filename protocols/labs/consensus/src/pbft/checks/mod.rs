@@ -1,5 +1,5 @@
 //! The lab's invariants, and the code that checks them. None of it is part of the protocol.
 
 pub mod invariants;
-pub mod monitor;
+pub(crate) mod monitor;
 pub(crate) mod scan;

@@ -3,7 +3,7 @@
 
 pub(crate) mod admin_commands;
 pub(crate) mod pre_vote;
-pub mod reads;
+pub(crate) mod reads;
 pub(crate) mod snapshots;
 pub(crate) mod transfer;
 

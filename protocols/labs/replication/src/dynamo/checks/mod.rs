@@ -2,6 +2,6 @@
 
 pub(crate) mod freshness;
 pub mod invariants;
-pub mod monitor;
+pub(crate) mod monitor;
 pub(crate) mod replaced_values;
 pub(crate) mod scan;
