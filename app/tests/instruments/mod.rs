@@ -75,8 +75,8 @@ pub fn snapshot(name: &str, size: Vec2, theme: Theme, state: State) {
     let shot =
         ScreenshotOptions { size, scale: 1.0, theme, frames: window::screenshot::SCREENSHOT_SETTLE_FRAMES };
     let painted = window::screenshot::render_window(state, shot);
-    let [width, height] = painted.size.map(|side| side as u32);
-    let bytes = painted.pixels.iter().flat_map(Color32::to_array).collect();
+    let [width, height] = painted.resolution().map(|side| side as u32);
+    let bytes = painted.pixels().iter().flat_map(Color32::to_array).collect();
     let image = image::RgbaImage::from_raw(width, height, bytes).expect("a pixel has four bytes");
     // Use an absolute path, because the command-line tests change the working directory.
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/snapshots");

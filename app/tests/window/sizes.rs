@@ -61,7 +61,7 @@ impl Window {
         output.drop_without_applying_deltas();
         let corners = painted.iter().map(|part| match &part.primitive {
             Primitive::Mesh(mesh) => mesh.vertices.len(),
-            Primitive::Callback(_) => 0,
+            Primitive::Callback(_) | Primitive::Clear(_) => 0,
         });
         let corners: usize = corners.sum();
         assert!(corners > 200, "{corners} corners of triangles are painted at {size} with text of {text}");

@@ -22,7 +22,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use smallvec::smallvec;
+use smallvec::SmallVec;
 
 use crate::history::{History, HistoryError, Operation, Outcome};
 use crate::linearizability_monitor::linearize_without_search;
@@ -371,11 +371,14 @@ impl<'a> PerKeyAppendRewriter<'a> {
             (rewritten.function, rewritten.input) = match produced_nodes[number] {
                 Some(to) if operation.function == "append" => (
                     "cas".into(),
-                    smallvec![trie_node_value(self.trie_nodes[to as usize].parent), trie_node_value(to)],
+                    SmallVec::from([
+                        trie_node_value(self.trie_nodes[to as usize].parent),
+                        trie_node_value(to),
+                    ]),
                 ),
-                Some(to) => ("write".into(), smallvec![trie_node_value(to)]),
+                Some(to) => ("write".into(), SmallVec::from([trie_node_value(to)])),
                 // Unobserved values get unique negative numbers.
-                None => ("write".into(), smallvec![Value::Int(-1 - number as i64)]),
+                None => ("write".into(), SmallVec::from([Value::Int(-1 - number as i64)])),
             };
             rewritten.output.clear();
             rewritten

@@ -19,7 +19,7 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
-use smallvec::smallvec;
+use smallvec::SmallVec;
 use thiserror::Error;
 
 use crate::intern::InternSet;
@@ -65,7 +65,7 @@ impl Invocation {
 
     /// A write of `value`.
     pub fn write(id: u64, lane: u32, key: Option<Arc<str>>, value: impl Into<Value>) -> Self {
-        Self::new(id, lane, "write", key, smallvec![value.into()])
+        Self::new(id, lane, "write", key, SmallVec::from([value.into()]))
     }
 
     /// A compare-and-set that writes `new` if the object holds `expected`.
@@ -76,12 +76,12 @@ impl Invocation {
         expected: impl Into<Value>,
         new: impl Into<Value>,
     ) -> Self {
-        Self::new(id, lane, "cas", key, smallvec![expected.into(), new.into()])
+        Self::new(id, lane, "cas", key, SmallVec::from([expected.into(), new.into()]))
     }
 
     /// An append of `value` to the text or list in the object.
     pub fn append(id: u64, lane: u32, key: Option<Arc<str>>, value: impl Into<Value>) -> Self {
-        Self::new(id, lane, "append", key, smallvec![value.into()])
+        Self::new(id, lane, "append", key, SmallVec::from([value.into()]))
     }
 
     /// Creates an invocation of `function` with the arguments `input`. Its `process` is set to `lane`; overwrite that field if
@@ -417,7 +417,7 @@ mod tests {
     fn as_of_ignores_later_events() {
         let mut history = History::new();
         history.record_invocation(2, Invocation::read(1, 0, None)).unwrap();
-        history.record_completion(4, 1, Outcome::Ok, smallvec![Value::Int(3)]).unwrap();
+        history.record_completion(4, 1, Outcome::Ok, SmallVec::from([Value::Int(3)])).unwrap();
         let read = history.get(1).unwrap();
         assert_eq!(read.as_of_position(1), None);
         assert_eq!(read.as_of_position(3).unwrap().outcome, Outcome::Pending);

@@ -11,15 +11,14 @@
 //!
 //! ```
 //! use check::{Invocation, LinearizabilityMonitor, LinearizabilityVerdict, Outcome, SingleValueModel, Value};
-//! use smallvec::smallvec;
 //!
 //! let mut monitor = LinearizabilityMonitor::new(SingleValueModel::KeyValue);
 //! monitor.record_invocation(1, Invocation::write(0, 2, None, "milk"))?;
-//! monitor.record_completion(2, 0, Outcome::Ok, smallvec![])?;
+//! monitor.record_completion(2, 0, Outcome::Ok, [])?;
 //! monitor.record_invocation(3, Invocation::write(1, 2, None, "salt"))?;
-//! monitor.record_completion(4, 1, Outcome::Ok, smallvec![])?;
+//! monitor.record_completion(4, 1, Outcome::Ok, [])?;
 //! monitor.record_invocation(5, Invocation::read(2, 2, None))?;
-//! monitor.record_completion(6, 2, Outcome::Ok, smallvec![Value::from("milk")])?;
+//! monitor.record_completion(6, 2, Outcome::Ok, [Value::from("milk")])?;
 //! assert_eq!(monitor.verdict(), LinearizabilityVerdict::Broken { at: 6, key: None });
 //! assert_eq!(monitor.verdict_at(5), LinearizabilityVerdict::Holds);
 //!

@@ -23,7 +23,7 @@ use crate::models::{
 };
 use crate::names::DataModelName;
 use crate::proof::{Explains, LinearizabilityProofSearch};
-use crate::value::Values;
+use crate::value::{Value, Values};
 
 /// Whether a history is linearizable.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -103,8 +103,9 @@ impl LinearizabilityMonitor {
         position: u64,
         id: u64,
         outcome: Outcome,
-        output: Values,
+        output: impl IntoIterator<Item = Value>,
     ) -> Result<u32, RejectedEventError> {
+        let output: Values = output.into_iter().collect();
         if let Some(begun) = self.history.get(id) {
             self.checker.check(&Operation { outcome, output: output.clone(), ..begun.clone() })?;
         }

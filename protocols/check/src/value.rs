@@ -58,7 +58,7 @@ impl Value {
 }
 
 /// The arguments or the results of one operation. There are rarely more than two, so two are stored without a heap allocation.
-pub type Values = SmallVec<[Value; 2]>;
+pub type Values = SmallVec<Value, 2>;
 
 /// Whether a string can be shown without quotes: it is one word that cannot be mistaken for a number or
 /// [`Value::Nil`].

@@ -433,7 +433,7 @@ pub struct Bar {
     /// The label below the bar.
     pub name: Arc<str>,
     /// The stacked segments from the bottom up, each with its value and emphasis.
-    pub parts: SmallVec<[(f64, Emphasis); 2]>,
+    pub parts: SmallVec<(f64, Emphasis), 2>,
     /// The bar's capacity, if it has one.
     pub limit: Option<f64>,
     /// The text of the bar's tooltip.
@@ -468,7 +468,7 @@ pub struct ClockOffsetRow {
     /// The actor that the row belongs to.
     pub actor: ActorId,
     /// The readings of the actor's clocks.
-    pub marks: SmallVec<[ClockReading; 2]>,
+    pub marks: SmallVec<ClockReading, 2>,
     /// The clock's uncertainty interval, if it has one: the earliest and the latest that the actor believes the time can be, both
     /// as offsets from true time in nanoseconds.
     pub uncertainty: Option<(i64, i64)>,

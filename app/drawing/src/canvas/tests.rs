@@ -454,10 +454,10 @@ fn pictures() {
     let palette = theme::Palette::for_theme(true);
     let desk = canvas_picture([703.0, 348.0], Theme::Dark, sample::desk(), &[], |_| {});
     for colour in [palette.leader, palette.accent, palette.follower, palette.text] {
-        assert!(desk.pixels.contains(&colour), "{colour:?} is on the desk");
+        assert!(desk.pixels().contains(&colour), "{colour:?} is on the desk");
     }
     assert!(
-        !desk.pixels.contains(&palette.broken) && !desk.pixels.contains(&palette.holds),
+        !desk.pixels().contains(&palette.broken) && !desk.pixels().contains(&palette.holds),
         "verdicts alone are green and red"
     );
     assert_matches_snapshot("canvas-desk", &desk);
@@ -473,7 +473,7 @@ fn pictures() {
         (shown.plain, shown.you, shown.reserved) = (true, Some(c(1)), 0.0);
         shown.selection = &Selection::None;
     });
-    assert!(!first.pixels.contains(&palette.accent), "nothing is selected at first");
+    assert!(!first.pixels().contains(&palette.accent), "nothing is selected at first");
     assert_matches_snapshot("canvas-first", &first);
 }
 
@@ -522,7 +522,7 @@ fn a_real_run() {
             });
         });
         assert!(
-            painted.pixels.contains(&theme::Palette::for_theme(true).leader),
+            painted.pixels().contains(&theme::Palette::for_theme(true).leader),
             "somebody leads at {ms} ms"
         );
     }

@@ -16,8 +16,8 @@ pub fn assert_matches_snapshot(name: &str, image: &ColorImage) {
 }
 
 pub(super) fn to_rgba_image(image: &ColorImage) -> image::RgbaImage {
-    let [width, height] = image.size.map(|side| side as u32);
-    let bytes = image.pixels.iter().flat_map(Color32::to_array).collect();
+    let [width, height] = image.resolution().map(|side| side as u32);
+    let bytes = image.pixels().iter().flat_map(Color32::to_array).collect();
     image::RgbaImage::from_raw(width, height, bytes).unwrap()
 }
 

@@ -79,9 +79,9 @@ impl SoftwareRenderer {
         let nearest = change.options.magnification == TextureFilter::Nearest;
         match (change.pos, self.textures.get_mut(&key)) {
             (None, _) => {
-                self.textures.insert(key, Texture::new(image.size, &image.pixels, nearest));
+                self.textures.insert(key, Texture::new(image.resolution(), image.pixels(), nearest));
             }
-            (Some(at), Some(texture)) => texture.replace_region(at, image.size, &image.pixels),
+            (Some(at), Some(texture)) => texture.replace_region(at, image.resolution(), image.pixels()),
             // Ignore a patch for a texture that was never created, since nothing uses it.
             (Some(_), None) => {}
         }
@@ -113,7 +113,7 @@ impl SoftwareRenderer {
         background: Color32,
     ) -> ColorImage {
         let mut image = ColorImage::filled(size, background);
-        let mut target = RenderTarget { size, pixels: &mut image.pixels };
+        let mut target = RenderTarget { size, pixels: image.pixels_mut() };
         for ClippedPrimitive { clip_rect, primitive } in primitives {
             let Primitive::Mesh(mesh) = primitive else { continue };
             let Some(texture) = self.textures.get(&mesh.texture_id.into()) else { continue };
@@ -158,9 +158,9 @@ fn draw_mesh(
 ///
 /// Translucent pixels are written as they look on black. An image that cannot be encoded gives an empty vector.
 pub fn encode_png(image: &ColorImage) -> Vec<u8> {
-    let [width, height] = image.size;
-    let mut rgb = Vec::with_capacity(image.pixels.len() * 3);
-    for pixel in &image.pixels {
+    let [width, height] = image.resolution();
+    let mut rgb = Vec::with_capacity(image.pixels().len() * 3);
+    for pixel in image.pixels() {
         rgb.extend_from_slice(&[pixel.r(), pixel.g(), pixel.b()]);
     }
     let mut file = Vec::new();

@@ -65,7 +65,7 @@ struct Svg(String);
 impl Svg {
     fn shape(&mut self, shape: &Shape) {
         match shape {
-            Shape::Noop | Shape::Callback(_) => {}
+            Shape::Noop | Shape::Callback(_) | Shape::Clear(_) => {}
             Shape::Vec(shapes) => shapes.iter().for_each(|shape| self.shape(shape)),
             Shape::Circle(circle) => {
                 self.ellipse(circle.center, Vec2::splat(circle.radius), 0.0, circle.fill, circle.stroke);
@@ -370,7 +370,7 @@ mod tests {
             resvg::render(&tree, tiny_skia::Transform::default(), &mut pixmap.as_mut());
 
             let screen = take_screenshot(options(theme), paint_shapes);
-            let pairs = screen.pixels.iter().zip(pixmap.pixels());
+            let pairs = screen.pixels().iter().zip(pixmap.pixels());
             let different = pairs.filter(|(ours, theirs)| {
                 // The two renderers smooth edges differently.
                 ours.r().abs_diff(theirs.red()).max(ours.b().abs_diff(theirs.blue())) > 100

@@ -56,7 +56,7 @@ fn triangles_that_share_sides_paint_every_pixel_once() {
     let corners = [pos2(0.0, 0.0), pos2(31.0, 0.0), pos2(31.0, 17.0), pos2(0.0, 17.0)];
     for middle in [pos2(15.5, 8.5), pos2(3.21, 14.77), pos2(16.0, 8.0), pos2(0.5, 0.5), pos2(30.999, 0.001)] {
         let image = paint(vec![fan(&corners, middle, half)], EVERYWHERE, [31, 17]);
-        let off = image.pixels.iter().filter(|pixel| pixel.r() != 100).count();
+        let off = image.pixels().iter().filter(|pixel| pixel.r() != 100).count();
         assert_eq!(off, 0, "around {middle:?}");
     }
 }
@@ -73,9 +73,9 @@ fn the_order_of_corners_does_not_matter() {
         paint(vec![mesh], EVERYWHERE, [32, 32])
     };
     let first = one([0, 1, 2]);
-    assert!(first.pixels.contains(&RED));
+    assert!(first.pixels().contains(&RED));
     for order in [[1, 2, 0], [2, 1, 0], [0, 2, 1]] {
-        assert_eq!(one(order).pixels, first.pixels);
+        assert_eq!(one(order).pixels(), first.pixels());
     }
 }
 
@@ -84,7 +84,7 @@ fn a_clip_cuts_to_whole_pixels() {
     let mut mesh = Mesh::default();
     mesh.add_colored_rect(Rect::from_min_size(Pos2::ZERO, Vec2::splat(8.0)), RED);
     let image = paint(vec![mesh], Rect::from_min_max(pos2(1.6, 3.0), pos2(6.4, 4.4)), [8, 8]);
-    let painted: Vec<usize> = (0..64).filter(|at| image.pixels[*at] == RED).collect();
+    let painted: Vec<usize> = (0..64).filter(|at| image.pixels()[*at] == RED).collect();
     assert_eq!(painted, [26, 27, 28, 29]);
 }
 
@@ -95,7 +95,7 @@ fn what_is_half_transparent_lets_half_through() {
     below.add_colored_rect(rect, Color32::from_rgb(200, 0, 40));
     above.add_colored_rect(rect, Color32::from_rgba_premultiplied(0, 64, 0, 128));
     let image = paint(vec![below, above], EVERYWHERE, [1, 1]);
-    assert_eq!(image.pixels[0], Color32::from_rgb(100, 64, 20));
+    assert_eq!(image.pixels()[0], Color32::from_rgb(100, 64, 20));
 }
 
 #[test]
@@ -113,7 +113,7 @@ fn a_texture_is_sampled_between_its_texels() {
         epaint::ClippedPrimitive { clip_rect: EVERYWHERE, primitive: epaint::Primitive::Mesh(mesh) };
     let image =
         SoftwareRenderer::default().update_textures_and_draw(&mut delta, &[primitive], [4, 1], 1.0, RED);
-    let seen: Vec<u8> = image.pixels.iter().map(Color32::r).collect();
+    let seen: Vec<u8> = image.pixels().iter().map(Color32::r).collect();
     assert_eq!(seen, [0, 64, 191, 255]);
 }
 
@@ -124,7 +124,7 @@ fn hostile_meshes_are_survived() {
         mesh.colored_vertex(pos2(at, -at), RED);
     }
     mesh.indices = vec![0, 1, 2, 1, 2, 3, 7, 8, 9, 0, 0, 0, 1];
-    assert_eq!(paint(vec![mesh], EVERYWHERE, [5, 5]).size, [5, 5]);
+    assert_eq!(paint(vec![mesh], EVERYWHERE, [5, 5]).resolution(), [5, 5]);
 }
 
 fn sample(theme: Theme, scale: f32) -> ColorImage {
@@ -141,14 +141,14 @@ fn sample(theme: Theme, scale: f32) -> ColorImage {
 fn a_picture_shows_the_theme_and_is_always_the_same() {
     for theme in [Theme::Dark, Theme::Light] {
         let image = sample(theme, 2.0);
-        assert_eq!(image.size, [240, 120]);
+        assert_eq!(image.resolution(), [240, 120]);
         let palette = theme::Palette::for_theme(theme == Theme::Dark);
-        assert_eq!(image.pixels[240 * 120 - 1], palette.panel);
-        assert!(image.pixels.contains(&palette.raised), "the button's ground");
-        assert!(image.pixels.contains(&palette.text), "the inside of a letter");
-        assert_eq!(image.pixels, sample(theme, 2.0).pixels);
+        assert_eq!(image.pixels()[240 * 120 - 1], palette.panel);
+        assert!(image.pixels().contains(&palette.raised), "the button's ground");
+        assert!(image.pixels().contains(&palette.text), "the inside of a letter");
+        assert_eq!(image.pixels(), sample(theme, 2.0).pixels());
     }
-    assert_ne!(sample(Theme::Dark, 1.0).pixels, sample(Theme::Light, 1.0).pixels);
+    assert_ne!(sample(Theme::Dark, 1.0).pixels(), sample(Theme::Light, 1.0).pixels());
 }
 
 #[test]
@@ -162,7 +162,7 @@ fn a_png_holds_the_picture() {
     assert_eq!((info.width, info.height), (120, 60));
     let pixels: Vec<Color32> =
         bytes.as_chunks::<3>().0.iter().map(|rgb| Color32::from_rgb(rgb[0], rgb[1], rgb[2])).collect();
-    assert_eq!(pixels, image.pixels);
+    assert_eq!(pixels, image.pixels());
 }
 
 #[test]

@@ -180,7 +180,6 @@ fn visuals_from_palette(palette: &Palette) -> Visuals {
         faint_bg_color: blend_colours(palette.panel, palette.raised, 128),
         extreme_bg_color: palette.background,
         text_edit_bg_color: Some(palette.raised),
-        code_bg_color: palette.raised,
         warn_fg_color: palette.text,
         error_fg_color: palette.text,
         window_corner_radius: CornerRadius::same(spacing::CARD_CORNER_RADIUS),
@@ -193,7 +192,6 @@ fn visuals_from_palette(palette: &Palette) -> Visuals {
         indent_has_left_vline: false,
         slider_trailing_fill: true,
         handle_shape: HandleShape::Circle,
-        striped: false,
         ..base
     }
 }

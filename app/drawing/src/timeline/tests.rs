@@ -230,23 +230,23 @@ fn pictures() {
     let (_, story) = sample::desk();
     let desk = painted([703.0, 268.0], Theme::Dark, &story, |_, _| {});
     for colour in [palette.leader, palette.candidate, palette.accent, palette.follower] {
-        assert!(desk.pixels.contains(&colour), "{colour:?}");
+        assert!(desk.pixels().contains(&colour), "{colour:?}");
     }
-    assert!(!desk.pixels.contains(&palette.broken));
+    assert!(!desk.pixels().contains(&palette.broken));
     assert_matches_snapshot("time-desk", &desk);
     assert_matches_snapshot("time-phone", &painted([390.0, 214.0], Theme::Light, &story, |_, _| {}));
     let broken = painted([703.0, 268.0], Theme::Dark, &story, |shown, _| {
         shown.proof = &[OperationId(1), OperationId(2)];
         shown.broken_at = Some(Time::millis(2600));
     });
-    assert!(broken.pixels.contains(&palette.broken), "a proof is red");
+    assert!(broken.pixels().contains(&palette.broken), "a proof is red");
     assert_matches_snapshot("time-broken", &broken);
     let hidden = painted([703.0, 268.0], Theme::Dark, &story, |shown, _| {
         (shown.moment, shown.future) = (RunPosition::end_of(Time::millis(2050)), false);
         (shown.proof, shown.broken_at) = (&[OperationId(2)], Some(Time::millis(2600)));
     });
     assert!(
-        !hidden.pixels.contains(&palette.broken),
+        !hidden.pixels().contains(&palette.broken),
         "nothing tells what will come while a prediction is open"
     );
     let many = sample::busy(7, 100_000, Time::millis(10_000));

@@ -4,7 +4,7 @@ use sim::view::{
     Bar, BarChart, ClockOffsetChart, ClockOffsetRow, ClockReading, Emphasis, Gauge, HashRingKey,
     HashRingToken, HashRingView, StatePanel, StatePanelBody, Table, TableEntry, TableRow,
 };
-use smallvec::smallvec;
+use smallvec::SmallVec;
 
 use super::{c, n};
 
@@ -173,7 +173,7 @@ pub fn queues(servers: u16) -> StatePanel {
         Bar {
             actor: Some(n(number)),
             name: n(number).to_string().into(),
-            parts: smallvec![(waiting - stale, Emphasis::Plain), (stale, Emphasis::InTransition)],
+            parts: SmallVec::from([(waiting - stale, Emphasis::Plain), (stale, Emphasis::InTransition)]),
             limit: (!number.is_multiple_of(3)).then_some(24.0),
             detail: format!("{waiting} waiting, {stale} of them already given up by their clients").into(),
         }
@@ -220,31 +220,31 @@ pub fn clocks() -> StatePanel {
             rows: vec![
                 row(
                     1,
-                    smallvec![
+                    SmallVec::from([
                         mark(1_800_000, "wall", Emphasis::Plain),
-                        mark(4_400_000, "hlc", Emphasis::Leader)
-                    ],
+                        mark(4_400_000, "hlc", Emphasis::Leader),
+                    ]),
                     Some((-2_200_000, 5_800_000)),
                 ),
                 row(
                     2,
-                    smallvec![
+                    SmallVec::from([
                         mark(-3_100_000, "wall", Emphasis::Plain),
-                        mark(4_400_000, "hlc", Emphasis::Leader)
-                    ],
+                        mark(4_400_000, "hlc", Emphasis::Leader),
+                    ]),
                     Some((-7_100_000, 900_000)),
                 ),
                 row(
                     3,
-                    smallvec![
+                    SmallVec::from([
                         mark(7_400_000, "wall", Emphasis::Plain),
-                        mark(7_400_000, "hlc", Emphasis::Divergent)
-                    ],
+                        mark(7_400_000, "hlc", Emphasis::Divergent),
+                    ]),
                     Some((3_400_000, 11_400_000)),
                 ),
                 ClockOffsetRow {
                     actor: c(1),
-                    marks: smallvec![mark(-200_000, "wall", Emphasis::Faint)],
+                    marks: SmallVec::from([mark(-200_000, "wall", Emphasis::Faint)]),
                     uncertainty: None,
                 },
             ],

@@ -151,7 +151,7 @@ impl Recorder {
 fn the_scripted_clicks_complete_their_steps() {
     let app = Path::new(env!("CARGO_MANIFEST_DIR"));
     // Read at run time, so that trying out a change to the script needs no build.
-    let script = std::fs::read_to_string(app.join("tests/recording/script.txt")).unwrap();
+    let script = std::fs::read_to_string(app.join("tests/docs/recording/script.txt")).unwrap();
     let mut recorder = Recorder::new(std::env::var_os("RECORD").map(|_| Animation::default()));
     for line in script.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
         println!("frame {}, pointer at {:?}: {line}", recorder.frames, recorder.pointer);

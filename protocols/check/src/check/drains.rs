@@ -1,6 +1,6 @@
 //! Expands each queue drain into a series of separate dequeues, the last of which finds the queue empty.
 
-use smallvec::smallvec;
+use smallvec::SmallVec;
 
 use crate::history::{History, HistoryError, Operation, Outcome};
 use crate::value::{Value, Values};
@@ -58,8 +58,8 @@ pub(super) fn expand_drains_into_dequeues(
             continue;
         }
         let drain_step = |taken: usize, seen: Value| Operation {
-            input: smallvec![Value::Int(operation.id as i64), Value::Int(taken as i64)],
-            output: smallvec![seen],
+            input: SmallVec::from([Value::Int(operation.id as i64), Value::Int(taken as i64)]),
+            output: SmallVec::from([seen]),
             ..part(taken)
         };
         match operation.output.first() {
@@ -82,7 +82,7 @@ pub(super) fn expand_drains_into_dequeues(
                 if operation.outcome == Outcome::Ok {
                     operations.push(Operation {
                         function: "dequeue".into(),
-                        output: smallvec![Value::Nil],
+                        output: SmallVec::from([Value::Nil]),
                         ..part(unaccounted)
                     });
                 }

@@ -8,7 +8,7 @@
 use crate::sorting::SharedSort;
 use std::sync::Arc;
 
-use smallvec::smallvec;
+use smallvec::SmallVec;
 
 use crate::append_rewrite::rewrite_appends_as_cas;
 use crate::history::{History, Operation, Outcome, events_sorted_by_position};
@@ -323,8 +323,8 @@ fn transaction_as_operation(history: &TransactionHistory, op_index: u32) -> Oper
         process: u64::from(transaction.process),
         function: "txn".into(),
         key: None,
-        input: smallvec![Value::from(asked)],
-        output: if is_ok { smallvec![Value::from(saw)] } else { Values::new() },
+        input: SmallVec::from([Value::from(asked)]),
+        output: if is_ok { SmallVec::from([Value::from(saw)]) } else { Values::new() },
         invoked: transaction.began.map_or(0, |began| began.at),
         completed: transaction.ended.map(|ended| ended.at),
         outcome: transaction.outcome,

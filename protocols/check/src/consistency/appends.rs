@@ -317,7 +317,7 @@ impl AppendSessionViolations {
 
     fn record_violation(&mut self, guarantee: Guarantee, op_indexes: &[u32]) {
         if !self.violations.iter().any(|(broken, _)| *broken == guarantee) {
-            let mut op_indexes = OpIndexes::from_slice(op_indexes);
+            let mut op_indexes = OpIndexes::from(op_indexes);
             op_indexes.sort_unstable();
             op_indexes.dedup();
             self.violations.push((guarantee, CounterexampleCandidates::ExactCounterexample(op_indexes)));

@@ -13,7 +13,7 @@
 //!
 //! A read costs a few steps per session that wrote to its key, plus maintaining the topological order.
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use super::reads_from::{LastReadByKey, NO_INDEX, ReadSource, ReadsFromGraph, SessionOperation};
 use super::{CounterexampleCandidates, FirstViolationByGuarantee};
@@ -63,7 +63,7 @@ impl CausalChecker {
             }),
         };
         if let Some(by) = replaced {
-            let mut found: SmallVec<[u32; 6]> = smallvec![step.op_index];
+            let mut found: SmallVec<u32, 6> = SmallVec::from([step.op_index]);
             reads_from.collect_causal_path(by, session, step.op_index, &mut found);
             if let Some(observed_write) = observed_write {
                 let by = reads_from.write_by_id(by);

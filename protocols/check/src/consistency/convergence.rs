@@ -34,7 +34,7 @@ struct KeyConvergenceState {
     /// For each value, the number of writes of it whose outcome is unknown and that no read has observed yet.
     unobserved_indeterminate_writes: BTreeMap<Value, u32>,
     /// The operations that wrote each value.
-    writers_by_value: BTreeMap<Value, SmallVec<[u32; 1]>>,
+    writers_by_value: BTreeMap<Value, SmallVec<u32, 1>>,
     /// The history position at which a write to this key last completed, or `None` if none has. A read that observes a write with
     /// an unknown outcome also moves it forward, because that write may only just have taken effect.
     last_write_end_position: Option<u64>,

@@ -57,13 +57,13 @@ pub enum ConsistencyResult {
 /// use check::consistency::{ConsistencyCheck, ConsistencyOptions, ConsistencyResult};
 /// use check::names::{Guarantee, DataModelName};
 /// use check::{History, Invocation, Outcome, Value};
-/// use smallvec::smallvec;
+/// use smallvec::SmallVec;
 ///
 /// let mut history = History::new();
 /// history.record_invocation(0, Invocation::write(1, 0, None, "milk"))?;
-/// history.record_completion(1, 1, Outcome::Ok, smallvec![])?;
+/// history.record_completion(1, 1, Outcome::Ok, SmallVec::new())?;
 /// history.record_invocation(2, Invocation::read(2, 0, None))?;
-/// history.record_completion(3, 2, Outcome::Ok, smallvec![Value::Nil])?;
+/// history.record_completion(3, 2, Outcome::Ok, SmallVec::from([Value::Nil]))?;
 /// let guarantees = [Guarantee::ReadYourWrites, Guarantee::MonotonicReads];
 /// let mut checker = ConsistencyCheck::new(&history, DataModelName::Register, &guarantees, &ConsistencyOptions::default());
 /// while !checker.advance(&history, 1000) {}

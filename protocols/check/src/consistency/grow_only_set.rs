@@ -22,7 +22,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use super::reads_from::{OUT_OF_MEMORY_REASON, VectorClock, VectorClockEntryLimit};
 use super::{AnomalyInterval, CounterexampleCandidates, FirstViolationByGuarantee};
@@ -45,8 +45,8 @@ struct ElementAddition {
 
 #[derive(Clone, Debug, Default)]
 struct SetElementState {
-    additions: SmallVec<[ElementAddition; 1]>,
-    failed_additions: SmallVec<[u32; 1]>,
+    additions: SmallVec<ElementAddition, 1>,
+    failed_additions: SmallVec<u32, 1>,
     /// The first evidence that the element is in the set: a read that returned it, or an acknowledged addition. It is (that
     /// operation's completion position plus 1, its history index).
     first_known_present: Option<(u64, u32)>,
@@ -274,7 +274,7 @@ impl GrowOnlySetChecker {
             element.failed_additions.push(op_index);
             if let Some((_, by)) = element.first_known_present.filter(|_| element.additions.is_empty()) {
                 let suspect_operations =
-                    CounterexampleCandidates::ShrinkFromOperations(smallvec![op_index, by]);
+                    CounterexampleCandidates::ShrinkFromOperations(SmallVec::from([op_index, by]));
                 violations.record_violation_of_all_guarantees(position, &suspect_operations);
                 self.lost_element_intervals.push(AnomalyInterval {
                     start_position: position,
@@ -347,7 +347,7 @@ impl GrowOnlySetChecker {
         } = self;
         let element = &mut elements[element_id as usize];
         if element.additions.is_empty() {
-            let found: SmallVec<[u32; 6]> =
+            let found: SmallVec<u32, 6> =
                 std::iter::once(op_index).chain(element.failed_additions.iter().copied()).collect();
             lost_element_intervals.push(AnomalyInterval {
                 start_position: position,
@@ -407,9 +407,9 @@ impl GrowOnlySetChecker {
         let (own_session, element) = (&self.sessions[session as usize], &self.elements[element_id as usize]);
         let seen_by = own_session.first_observation_by_element.get(&element_id).map(|(_, by)| *by);
         let these = |others: &[u32]| {
-            let mut found: SmallVec<[u32; 6]> = smallvec![op_index];
+            let mut found: SmallVec<u32, 6> = SmallVec::from([op_index]);
             found.extend(element.additions.iter().map(|added| added.op_index));
-            found.extend_from_slice(others);
+            found.extend(others);
             CounterexampleCandidates::ShrinkFromOperations(found)
         };
         if let Some((_, by)) = element.first_known_present.filter(|(known, _)| *known < read_invoked_at) {

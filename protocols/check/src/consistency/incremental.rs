@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use smallvec::smallvec;
+use smallvec::SmallVec;
 
 use super::causal::CausalChecker;
 use super::convergence::{ConvergenceChecker, ConvergentDataType};
@@ -368,7 +368,7 @@ impl RegisterCheckers {
         match self.reads_from.on_complete(history, op_index) {
             Some(CompletionFinding::AccessedKey { session, operation: step }) => {
                 if step.read_source == Some(ReadSource::NeverWritten) {
-                    let mut found: OpIndexes = smallvec![step.op_index];
+                    let mut found: OpIndexes = SmallVec::from([step.op_index]);
                     if SESSION_ORDER_GUARANTEES.iter().any(|one| violations.is_requested_and_unviolated(*one))
                     {
                         found.extend(self.reads_from.failed_writers_of_value(history, step.op_index));
@@ -392,7 +392,10 @@ impl RegisterCheckers {
                 record_all_session_violations(
                     violations,
                     at,
-                    &CounterexampleCandidates::ShrinkFromOperations(smallvec![op_index, observer_op_index]),
+                    &CounterexampleCandidates::ShrinkFromOperations(SmallVec::from([
+                        op_index,
+                        observer_op_index,
+                    ])),
                 );
             }
             None => {}

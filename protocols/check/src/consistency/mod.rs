@@ -158,7 +158,7 @@ impl EventTimestampsByPosition {
 }
 
 /// Indexes of operations in the history.
-type OpIndexes = SmallVec<[u32; 6]>;
+type OpIndexes = SmallVec<u32, 6>;
 
 /// The operations from which the search for a minimal counterexample starts. The search then removes those that the violation
 /// does not need.

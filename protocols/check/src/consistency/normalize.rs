@@ -90,17 +90,17 @@ fn without_synthetic_initial_writes(history: &History, synthetic_count: u32) -> 
 mod tests {
     use super::*;
     use crate::history::{Invocation, Outcome};
-    use smallvec::smallvec;
+    use smallvec::SmallVec;
 
     #[test]
     fn the_initial_value_is_swapped_with_nil() {
         let mut history = History::new();
         history.record_invocation(0, Invocation::write(0, 0, None, 5)).unwrap();
-        history.record_completion(1, 0, Outcome::Ok, smallvec![]).unwrap();
+        history.record_completion(1, 0, Outcome::Ok, SmallVec::new()).unwrap();
         history.record_invocation(2, Invocation::cas(1, 1, None, 5, 6)).unwrap();
-        history.record_completion(3, 1, Outcome::Ok, smallvec![]).unwrap();
-        history.record_invocation(4, Invocation::new(2, 1, "delete", None, smallvec![])).unwrap();
-        history.record_completion(5, 2, Outcome::Ok, smallvec![]).unwrap();
+        history.record_completion(3, 1, Outcome::Ok, SmallVec::new()).unwrap();
+        history.record_invocation(4, Invocation::new(2, 1, "delete", None, SmallVec::new())).unwrap();
+        history.record_completion(5, 2, Outcome::Ok, SmallVec::new()).unwrap();
         let setting = ConsistencyOptions { synthetic_operations: 1, ..ConsistencyOptions::default() };
         let normalized = normalize_history(&history, DataModelName::Kv, &setting).history_if_changed.unwrap();
         let [swap, delete] = normalized.operations() else { panic!("two are left") };

@@ -146,7 +146,7 @@ pub(super) struct ClientSessionState {
 }
 
 /// The IDs of the writes that stored one value in one key. There is usually just one.
-type WriteIds = SmallVec<[u32; 1]>;
+type WriteIds = SmallVec<u32, 1>;
 
 /// One session's writes to one key that are known to have taken effect, in session order.
 #[derive(Clone, Debug)]
@@ -181,7 +181,7 @@ impl LastReadByKey {
         key: u32,
         past: &VectorClock,
         excluded_write: u32,
-    ) -> SmallVec<[u32; 8]> {
+    ) -> SmallVec<u32, 8> {
         let Some((last, then)) = self.last_read_by_key_id.get(&key) else {
             return reads_from.latest_write_per_session(key, past, excluded_write).collect();
         };
@@ -189,7 +189,7 @@ impl LastReadByKey {
             .key_writes_by_session(key)
             .iter()
             .filter(|session_writes| past.get(session_writes.session) > then.get(session_writes.session));
-        let mut others: SmallVec<[u32; 8]> = news
+        let mut others: SmallVec<u32, 8> = news
             .filter_map(|session_writes| {
                 reads_from.last_write_in_clock_except(session_writes, past, excluded_write)
             })
@@ -353,7 +353,7 @@ impl ReadsFromGraph {
         write: u32,
         session: u32,
         op_index: u32,
-        path_op_indexes: &mut SmallVec<[u32; 6]>,
+        path_op_indexes: &mut SmallVec<u32, 6>,
     ) {
         let (mut session, mut op_index) = (session, op_index);
         let leads = |other: u32| {
@@ -508,7 +508,7 @@ impl ReadsFromGraph {
 
     /// The history indexes of the failed operations that were invoked before the one at `op_index` and tried to write the value
     /// that it read.
-    pub(super) fn failed_writers_of_value(&self, history: &History, op_index: u32) -> SmallVec<[u32; 6]> {
+    pub(super) fn failed_writers_of_value(&self, history: &History, op_index: u32) -> SmallVec<u32, 6> {
         let all = history.operations();
         let reader = &all[op_index as usize];
         let Some(seen) = to_call_unless_failed(&SingleValueModel::KeyValue, reader) else {
@@ -579,7 +579,7 @@ impl ReadsFromGraph {
     /// have held.
     fn try_mark_write_took_effect(&mut self, write: u32, observer_op_index: u32, position: u64) -> bool {
         // All earlier compare-and-sets in the chain become certain too.
-        let mut chain: SmallVec<[u32; 4]> = SmallVec::new();
+        let mut chain: SmallVec<u32, 4> = SmallVec::new();
         let mut next = write;
         while self.writes[next as usize].sequence_number == 0 {
             chain.push(next);

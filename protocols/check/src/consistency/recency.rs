@@ -17,7 +17,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use super::{
     AnomalyInterval, CounterexampleCandidates, EventTimestampsByPosition, FirstViolationByGuarantee,
@@ -91,10 +91,10 @@ struct KeyStalenessState {
     lost_writes: Vec<MissedWrite>,
     stale_reads: Vec<StaleRead>,
     /// The operations that wrote or may have written each value, indexed by value ID.
-    writers_by_value: Vec<SmallVec<[WriteInterval; 1]>>,
+    writers_by_value: Vec<SmallVec<WriteInterval, 1>>,
     /// For each value ID, the history indexes of the reads that returned the value while a write of it was still unacknowledged.
     /// They are checked again if that write fails.
-    provisional_reads_by_value: Vec<SmallVec<[u32; 1]>>,
+    provisional_reads_by_value: Vec<SmallVec<u32, 1>>,
 }
 
 /// The incremental checker for three real-time guarantees: regular register semantics, bounded staleness and no lost write.
@@ -140,7 +140,7 @@ impl StaleReadChecker {
             let home = state_by_key.entry(key.clone()).or_default();
             home.provisional_reads_by_value.push(SmallVec::new());
             home.writers_by_value.push(if *value == Value::Nil {
-                smallvec![INITIAL_WRITE]
+                SmallVec::from([INITIAL_WRITE])
             } else {
                 SmallVec::new()
             });

@@ -62,7 +62,7 @@ struct ValuesReadAndWritten {
 /// The operations that may have written one value, and those that are waiting for it while the history is reordered.
 #[derive(Clone, Debug, Default)]
 struct ValueWritersAndWaiters {
-    writers: SmallVec<[u32; 2]>,
+    writers: SmallVec<u32, 2>,
     is_initial: bool,
     /// Whether a read of this value may complete yet in the new order. The initial value is visible from the start, and any other
     /// once a write of it has been invoked. A compare-and-set counts as such a write only when its expected value is visible too.

@@ -24,7 +24,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use super::reads_from::{NO_INDEX, ReadSource, ReadsFromGraph, SessionOperation, TrackedWrite};
 use super::{CounterexampleCandidates, FirstViolationByGuarantee};
@@ -360,10 +360,10 @@ impl CompletedRead<'_> {
         writes: &[u32],
         other_op_indexes: &[u32],
     ) -> CounterexampleCandidates {
-        let mut all: SmallVec<[u32; 6]> = smallvec![self.operation.op_index];
+        let mut all: SmallVec<u32, 6> = SmallVec::from([self.operation.op_index]);
         let writes = self.observed_write.into_iter().chain(writes.iter().copied());
         all.extend(writes.map(|write| self.reads_from.write_by_id(write).op_index));
-        all.extend_from_slice(other_op_indexes);
+        all.extend(other_op_indexes);
         CounterexampleCandidates::ShrinkFromOperations(all)
     }
 }

@@ -1,6 +1,6 @@
 //! Checks based on sums: the bounds on counter reads, and the conservation of money in a bank.
 
-use smallvec::smallvec;
+use smallvec::SmallVec;
 
 use super::{CounterexampleCandidates, FirstViolationByGuarantee};
 use crate::history::{History, Outcome};
@@ -160,7 +160,7 @@ impl CounterRead {
             violations.record(
                 Guarantee::CounterWithinBounds,
                 position,
-                CounterexampleCandidates::ExactCounterexample(smallvec![self.op_index]),
+                CounterexampleCandidates::ExactCounterexample(SmallVec::from([self.op_index])),
             );
         }
     }

@@ -23,5 +23,5 @@ pub struct LinearizabilityViolation {
     pub at: u64,
     /// The operations to blame, numbered in invocation order. They cannot be linearized even if every other operation is free to
     /// take effect at any time or not at all.
-    pub suspects: SmallVec<[u32; 4]>,
+    pub suspects: SmallVec<u32, 4>,
 }

@@ -85,11 +85,11 @@ struct CasChainZone {
     /// completed. A zone holds the operations on one chain of values linked by compare-and-sets.
     rank_by_earliest_completion: u32,
     /// The indexes of this zone's clusters, in the order in which compare-and-sets replaced their values.
-    cluster_ids_in_chain_order: SmallVec<[u32; 1]>,
+    cluster_ids_in_chain_order: SmallVec<u32, 1>,
     /// An index for finding the earliest completion in any suffix of this chain of compare-and-sets. It lists, in chain order,
     /// each value whose earliest completion precedes that of every later value. The first entry after a given value therefore has
     /// the earliest completion in the rest of the chain.
-    suffix_minimum_clusters: SmallVec<[u32; 1]>,
+    suffix_minimum_clusters: SmallVec<u32, 1>,
 }
 
 /// An incremental linearizability checker for one register in which each value is written at most once. It uses the zone
@@ -223,7 +223,7 @@ impl RegisterZoneChecker {
             let shown = shown.filter(|op| {
                 op.completed_at == NEVER_COMPLETED && op.written_value_cluster_index != NO_INDEX
             });
-            let proofs: SmallVec<[u32; 4]> =
+            let proofs: SmallVec<u32, 4> =
                 shown.map(|op| self.op_proving_value_written(op.written_value_cluster_index)).collect();
             let mut all = sorted_conflicting_ops([op_number]);
             all.extend(found.into_iter().chain(proofs).filter(|op_number| *op_number != NO_INDEX));
@@ -299,7 +299,7 @@ impl RegisterZoneChecker {
         &mut self,
         written_cluster: u32,
         op_number: u32,
-    ) -> Result<(), SmallVec<[u32; 4]>> {
+    ) -> Result<(), SmallVec<u32, 4>> {
         if self.clusters_by_value[written_cluster as usize].cas_chain_zone_index != NO_INDEX {
             return Err(sorted_conflicting_ops([op_number, self.op_proving_value_written(written_cluster)]));
         }
@@ -321,7 +321,7 @@ impl RegisterZoneChecker {
 
     /// Records that operation `op_number` read `value` and completed at time `now`. If that violates linearizability, the error
     /// lists the operations involved.
-    fn record_read(&mut self, value: &Value, op_number: u32, now: u64) -> Result<(), SmallVec<[u32; 4]>> {
+    fn record_read(&mut self, value: &Value, op_number: u32, now: u64) -> Result<(), SmallVec<u32, 4>> {
         let Some(cluster) = self.find_cluster(value) else {
             return Err(sorted_conflicting_ops([op_number, NO_INDEX]));
         };
@@ -331,7 +331,7 @@ impl RegisterZoneChecker {
 
     /// Adds the operation `op_number`, which completed at time `now`, to the operations on one value. If that violates
     /// linearizability, the error lists the operations involved.
-    fn add_to_cluster(&mut self, cluster: u32, op_number: u32, now: u64) -> Result<(), SmallVec<[u32; 4]>> {
+    fn add_to_cluster(&mut self, cluster: u32, op_number: u32, now: u64) -> Result<(), SmallVec<u32, 4>> {
         let mut grown = self.confirm_value_written(cluster, op_number)?;
         let invoked = self.ops[op_number as usize].invoked_at;
         let SameValueOpCluster {
@@ -374,11 +374,11 @@ impl RegisterZoneChecker {
     ///
     /// # Errors
     /// If the chain is impossible. The error lists the operations involved.
-    fn confirm_value_written(&mut self, cluster: u32, op_number: u32) -> Result<bool, SmallVec<[u32; 4]>> {
+    fn confirm_value_written(&mut self, cluster: u32, op_number: u32) -> Result<bool, SmallVec<u32, 4>> {
         if self.clusters_by_value[cluster as usize].cas_chain_zone_index != NO_INDEX {
             return Ok(false);
         }
-        let mut chain: SmallVec<[u32; 4]> = SmallVec::new();
+        let mut chain: SmallVec<u32, 4> = SmallVec::new();
         let mut above = cluster;
         while self.clusters_by_value[above as usize].cas_chain_zone_index == NO_INDEX {
             let at = &self.clusters_by_value[above as usize];
@@ -439,7 +439,7 @@ impl RegisterZoneChecker {
         chain_end: u32,
         cluster: u32,
         op_number: u32,
-    ) -> Result<bool, SmallVec<[u32; 4]>> {
+    ) -> Result<bool, SmallVec<u32, 4>> {
         let SameValueOpCluster { cas_successor_cluster, cas_chain_zone_index, index_in_cas_chain, .. } =
             self.clusters_by_value[chain_end as usize];
         if cas_successor_cluster != NO_INDEX {
@@ -486,7 +486,7 @@ impl RegisterZoneChecker {
 
     /// Checks that no other zone must come both before and after `zone` in a linearization. The error lists the operations
     /// involved.
-    fn check_zone_conflicts(&self, zone: u32) -> Result<(), SmallVec<[u32; 4]>> {
+    fn check_zone_conflicts(&self, zone: u32) -> Result<(), SmallVec<u32, 4>> {
         let CasChainZone { earliest_completion, latest_invocation, rank_by_earliest_completion, .. } =
             self.cas_chain_zones[zone as usize];
         let before =
@@ -509,7 +509,7 @@ impl RegisterZoneChecker {
 
     /// Checks that the compare-and-set chain agrees with real time at `cluster`: no operation on a later value completed before
     /// one on this value was invoked. The error lists the operations involved.
-    fn check_cas_chain_order(&self, cluster: u32) -> Result<(), SmallVec<[u32; 4]>> {
+    fn check_cas_chain_order(&self, cluster: u32) -> Result<(), SmallVec<u32, 4>> {
         let SameValueOpCluster {
             cas_chain_zone_index,
             index_in_cas_chain,
@@ -540,7 +540,7 @@ impl RegisterZoneChecker {
 
     /// Returns operations showing that zone `old` must come both before and after zone `new`: an operation in each precedes one
     /// in the other. It prefers writes, which make the explanation simpler.
-    fn ops_proving_zone_overlap(&self, old: u32, new: u32) -> SmallVec<[u32; 4]> {
+    fn ops_proving_zone_overlap(&self, old: u32, new: u32) -> SmallVec<u32, 4> {
         let (old, new) = (&self.cas_chain_zones[old as usize], &self.cas_chain_zones[new as usize]);
         let begins = |op_number: u32| self.ops[op_number as usize].invoked_at;
         let writer_near = |op_number: u32| match self.ops.get(op_number as usize) {
@@ -577,8 +577,8 @@ impl RegisterZoneChecker {
     }
 }
 
-fn sorted_conflicting_ops<const N: usize>(op_numbers: [u32; N]) -> SmallVec<[u32; 4]> {
-    let mut found: SmallVec<[u32; 4]> =
+fn sorted_conflicting_ops<const N: usize>(op_numbers: [u32; N]) -> SmallVec<u32, 4> {
+    let mut found: SmallVec<u32, 4> =
         op_numbers.into_iter().filter(|op_number| *op_number != NO_INDEX).collect();
     found.sort_unstable();
     found.dedup();

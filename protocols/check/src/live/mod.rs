@@ -14,14 +14,14 @@
 //! use check::live::LiveCheckers;
 //! use check::names::{Guarantee, DataModelName};
 //! use check::{Invocation, LinearizabilityVerdict, Outcome, Value};
-//! use smallvec::smallvec;
+//! use smallvec::SmallVec;
 //!
 //! let guarantees = [Guarantee::MonotonicReads, Guarantee::ReadYourWrites];
 //! let mut checkers = LiveCheckers::new(DataModelName::Register, &guarantees).expect("a register is no transaction");
 //! checkers.record_invocation(1, Invocation::write(0, 0, None, "milk"))?;
-//! checkers.record_completion(2, 0, Outcome::Ok, smallvec![])?;
+//! checkers.record_completion(2, 0, Outcome::Ok, SmallVec::new())?;
 //! checkers.record_invocation(3, Invocation::read(1, 0, None))?;
-//! checkers.record_completion(4, 1, Outcome::Ok, smallvec![Value::Nil])?;
+//! checkers.record_completion(4, 1, Outcome::Ok, SmallVec::from([Value::Nil]))?;
 //! assert_eq!(checkers.verdict_at(Guarantee::MonotonicReads, 4), LinearizabilityVerdict::Holds);
 //! assert_eq!(checkers.verdict_at(Guarantee::ReadYourWrites, 4), LinearizabilityVerdict::Broken { at: 4, key: None });
 //! assert_eq!(checkers.verdict_at(Guarantee::ReadYourWrites, 3), LinearizabilityVerdict::Holds);

@@ -265,7 +265,7 @@ mod tests {
     use super::*;
     use crate::history::{History, Invocation};
     use crate::value::Values;
-    use smallvec::smallvec;
+    use smallvec::SmallVec;
 
     #[test]
     fn unsupported_functions_and_wrong_arguments_are_rejected() {
@@ -289,7 +289,7 @@ mod tests {
         let mut history = History::new();
         history.record_invocation(0, Invocation::cas(1, 0, None, 1, 2)).unwrap();
         history.record_invocation(1, Invocation::cas(2, 0, None, 1, 2)).unwrap();
-        history.record_completion(2, 1, Outcome::Failed, smallvec![Value::Nil]).unwrap();
+        history.record_completion(2, 1, Outcome::Failed, SmallVec::from([Value::Nil])).unwrap();
         history.record_completion(3, 2, Outcome::Failed, Values::new()).unwrap();
         let calls: Vec<_> = history
             .operations()
@@ -305,7 +305,7 @@ mod tests {
     #[test]
     fn a_refused_cas_found_a_different_value() {
         let mut history = History::new();
-        let input = smallvec![Value::Int(1), Value::Int(2)];
+        let input = SmallVec::from([Value::Int(1), Value::Int(2)]);
         history.record_invocation(0, Invocation::new(1, 0, "compare-and-set", None, input)).unwrap();
         history.record_completion(1, 1, Outcome::Failed, Values::new()).unwrap();
         let refused = SingleValueModel::CasRegister.call(&history.operations()[0]).unwrap().unwrap();

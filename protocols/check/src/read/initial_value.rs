@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use smallvec::smallvec;
+use smallvec::SmallVec;
 
 use crate::history::{History, Operation, Outcome};
 use crate::isolation::{InitialValue, KeyDataType, MicroOp, ReadResult, TransactionHistory};
@@ -178,8 +178,8 @@ fn prepend_writes(
         process,
         function: function.into(),
         key,
-        input: smallvec![value],
-        output: smallvec![],
+        input: SmallVec::from([value]),
+        output: SmallVec::new(),
         invoked: 2 * at,
         completed: Some(2 * at + 1),
         outcome: Outcome::Ok,

@@ -17,7 +17,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use smallvec::smallvec;
+use smallvec::SmallVec;
 
 use crate::history::{Operation, Outcome};
 use crate::kafka;
@@ -261,7 +261,7 @@ pub(crate) fn split_independent_keys(
         if let Some(value) = operation.input.first() {
             let Some((key, value)) = as_pair(value) else { return wrong(origin.invocation_line(), value) };
             operation.key = Some(interner.key_to_string(key));
-            operation.input = smallvec![value.clone()];
+            operation.input = SmallVec::from([value.clone()]);
         }
         let Some(value) = operation.output.first() else { continue };
         let line = origin.completion_line().unwrap_or(origin.invocation_line());
@@ -282,7 +282,7 @@ pub(crate) fn split_independent_keys(
                     Some(asked) if *asked != told => operation.output.clear(),
                     _ => {
                         operation.key = Some(told);
-                        operation.output = smallvec![value];
+                        operation.output = SmallVec::from([value]);
                     }
                 }
             }
@@ -398,7 +398,7 @@ fn normalize_operation(
                         let word = Value::Word(Arc::from(format!(":{name}")));
                         value.get(&word).or_else(|| value.get(&name.into())).cloned().unwrap_or_default()
                     };
-                    *values = smallvec![part("from"), part("to"), part("amount")];
+                    *values = SmallVec::from([part("from"), part("to"), part("amount")]);
                 }
             }
             use_echoed_value_as_argument(operation, origin)?;
@@ -446,7 +446,7 @@ fn normalize_read_result(operation: &mut Operation, conventions: ResultInterpret
             operation.output.clear()
         }
         Some(Value::Text(text)) if text.is_empty() && conventions.empty_string_is_absent => {
-            operation.output = smallvec![Value::Nil];
+            operation.output = SmallVec::from([Value::Nil]);
         }
         Some(_) => {}
     }
@@ -507,7 +507,7 @@ fn normalize_cas(
     if let [value] = operation.input.as_slice()
         && let Some((from, to)) = as_pair(value)
     {
-        operation.input = smallvec![from.clone(), to.clone()];
+        operation.input = SmallVec::from([from.clone(), to.clone()]);
     }
     check_arity(operation, origin, 2, "[expected new]")?;
     if conventions.failed_cas_means_value_mismatch {

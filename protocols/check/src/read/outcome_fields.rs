@@ -35,7 +35,7 @@ pub(super) enum Meaning {
 impl Meaning {
     fn of(name: &str) -> Self {
         let words = words(name);
-        let words: SmallVec<[&str; 4]> = words.split_whitespace().collect();
+        let words: SmallVec<&str, 4> = words.split_whitespace().collect();
         match words.as_slice() {
             [
                 "schema" | "format" | "api" | "app" | "client" | "server" | "protocol" | "go" | "log",
@@ -175,7 +175,7 @@ impl Understood<'_> {
         let text = scalar
             .as_int()
             .map_or_else(|| words(scalar.as_text().unwrap_or_default()), |number| number.to_string());
-        let words: SmallVec<[&str; 4]> = text.split_whitespace().collect();
+        let words: SmallVec<&str, 4> = text.split_whitespace().collect();
         let words = words.as_slice();
         if matches!(words, [] | [.., "nil" | "null" | "none"]) {
             return false;

@@ -13,7 +13,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use smallvec::smallvec;
+use smallvec::SmallVec;
 
 use crate::history::{Operation, Outcome};
 use crate::value::{Value, Values};
@@ -302,12 +302,14 @@ fn parse_record(
         value,
     ) {
         (Some((Some(0), _) | (_, Some("get" | "Get" | "read" | "Read" | "true"))), _) => {
-            (if key.is_some() { "get" } else { "read" }, smallvec![])
+            (if key.is_some() { "get" } else { "read" }, SmallVec::new())
         }
         (Some((Some(1), _) | (_, Some("put" | "Put" | "write" | "Write" | "false"))), Some(value)) => {
-            (if key.is_some() { "put" } else { "write" }, smallvec![value])
+            (if key.is_some() { "put" } else { "write" }, SmallVec::from([value]))
         }
-        (Some((Some(2), _) | (_, Some("append" | "Append"))), Some(value)) => ("append", smallvec![value]),
+        (Some((Some(2), _) | (_, Some("append" | "Append"))), Some(value)) => {
+            ("append", SmallVec::from([value]))
+        }
         _ => return wrong(input),
     };
     let output = find_field(root, &["output"]).filter(|output| !output.is_nil());

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use smallvec::smallvec;
+use smallvec::SmallVec;
 
 use crate::history::{Operation, Outcome};
 use crate::isolation::{MicroOp, ReadResult};
@@ -74,7 +74,7 @@ pub(super) fn try_split_jepsen_value(
         _ => return false,
     };
     operation.input = input.into_iter().collect();
-    operation.output = output.map_or_else(Default::default, |output| smallvec![output]);
+    operation.output = output.map_or_else(Default::default, |output| SmallVec::from([output]));
     true
 }
 

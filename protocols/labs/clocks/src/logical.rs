@@ -38,7 +38,7 @@ impl LamportClock {
 /// without incrementing a counter.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, sim::Display)]
 #[display("[{}]", join_with(it, ", "))]
-pub struct VectorClock(pub SmallVec<[u32; 6]>);
+pub struct VectorClock(pub SmallVec<u32, 6>);
 
 impl VectorClock {
     /// An all-zero clock for `nodes` nodes.

@@ -116,7 +116,7 @@ pub fn marzullo_intersection(
     sources: impl IntoIterator<Item = ClockOffsetBounds>,
 ) -> Option<(ClockOffsetBounds, u32)> {
     // Starts sort before ends, so intervals that only touch count as overlapping.
-    let mut edges: SmallVec<[(i64, bool); 16]> = SmallVec::new();
+    let mut edges: SmallVec<(i64, bool), 16> = SmallVec::new();
     for source in sources {
         edges.extend([(source.low, false), (source.high, true)]);
     }
@@ -147,7 +147,7 @@ const MAX_OFFSET_SAMPLES: usize = 8;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ClockOffsetFilter {
     /// Each sample's arrival time on the local clock and its offset bounds, oldest first.
-    samples: SmallVec<[(Time, ClockOffsetBounds); MAX_OFFSET_SAMPLES]>,
+    samples: SmallVec<(Time, ClockOffsetBounds), MAX_OFFSET_SAMPLES>,
 }
 
 impl ClockOffsetFilter {

@@ -15,7 +15,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
     summary: "Write a distributed algorithm in Python or Rhai, and run it on every node of a \
          simulated cluster. Clients send requests from a Maelstrom-style workload, such as broadcast, a counter or \
          a key-value store. Potholes injects faults and checks the responses against that workload's guarantees.",
-    revision: 6,
+    revision: 7,
     lesson: "first-program",
     model: "kv",
     version: "",

@@ -17,7 +17,7 @@ use sim::{
     ActorId, Context, Event, Fact, Message, Monitor, OperationId, Protocol, ProtocolLab, RecoveryInfo, Span,
     SyncId, Time, Trace,
 };
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -98,10 +98,10 @@ impl Fact for Saying {
             Saying::Acknowledged(_) => "acknowledged",
         }
     }
-    fn values(&self) -> SmallVec<[Value; 3]> {
+    fn values(&self) -> SmallVec<Value, 3> {
         match self {
-            Saying::Leads(n) => smallvec![Value::from(*n)],
-            Saying::Acknowledged(n) => smallvec![Value::Int(*n)],
+            Saying::Leads(n) => SmallVec::from([Value::from(*n)]),
+            Saying::Acknowledged(n) => SmallVec::from([Value::Int(*n)]),
         }
     }
     fn role(&self) -> Option<Role> {

@@ -58,7 +58,7 @@ struct TimerLookupIndex {
 /// The pending timers of one actor.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PendingTimers {
-    timer_slots: SmallVec<[TimerSlot; 2]>,
+    timer_slots: SmallVec<TimerSlot, 2>,
     lookup_index: Option<Box<TimerLookupIndex>>,
     next_creation_order: u32,
 }

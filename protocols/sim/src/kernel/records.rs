@@ -33,7 +33,7 @@ impl Kernel {
         actor_index: ActorIndex,
         operation: OperationId,
         outcome: OperationOutcome,
-        output: &SmallVec<[Value; 1]>,
+        output: &SmallVec<Value, 1>,
         answered_by: Option<ActorId>,
         event: EventId,
         trace: &mut TraceRecorder<'_>,

@@ -74,7 +74,7 @@ pub(crate) struct DiskState {
 pub(crate) struct ByzantineFault {
     pub behaviour: Arc<str>,
     /// The actors towards which the faulty actor misbehaves. Empty means all actors.
-    pub targets: SmallVec<[ActorIndex; 4]>,
+    pub targets: SmallVec<ActorIndex, 4>,
 }
 
 /// The active faults of one actor and its disk.

@@ -92,7 +92,7 @@ impl Kernel {
         completed_sync_count: u64,
         event: EventId,
         trace: &mut TraceRecorder<'_>,
-    ) -> SmallVec<[(u32, u32); 2]> {
+    ) -> SmallVec<(u32, u32), 2> {
         let mut copies = SmallVec::new();
         self.actor_mut(actor_index).disk.completed_sync_count = completed_sync_count;
         while let Some((sync, handle)) = self.actor(actor_index).disk.messages_awaiting_sync.front().copied()

@@ -30,7 +30,7 @@ pub struct Context<'a, P: Protocol> {
     current_event: EventId,
     /// The simulated processing time of this handler so far.
     handler_processing_time: Span,
-    reported_facts: &'a mut SmallVec<[P::Fact; 4]>,
+    reported_facts: &'a mut SmallVec<P::Fact, 4>,
     abort_reason: Option<AbortReason>,
 }
 
@@ -48,7 +48,7 @@ impl<'a, P: Protocol> Context<'a, P> {
         recorder: TraceRecorder<'a>,
         actor_index: ActorIndex,
         current_event: EventId,
-        reported_facts: &'a mut SmallVec<[P::Fact; 4]>,
+        reported_facts: &'a mut SmallVec<P::Fact, 4>,
     ) -> Self {
         Self {
             kernel,
@@ -423,7 +423,7 @@ impl<P: Protocol> Context<'_, P> {
         output: impl IntoIterator<Item = Value>,
         answered_by: Option<ActorId>,
     ) {
-        let output: SmallVec<[Value; 1]> = output.into_iter().collect();
+        let output: SmallVec<Value, 1> = output.into_iter().collect();
         self.kernel.record_operation_completion(
             self.actor_index,
             operation,

@@ -70,7 +70,7 @@ pub trait Message: Clone + Debug + Serialize + Send + Sync + 'static {
 }
 
 /// The values that a [`Fact`] (an event that a protocol reports) carries, such as a term and a log index.
-pub type FactValues = SmallVec<[Value; 3]>;
+pub type FactValues = SmallVec<Value, 3>;
 
 /// An event that a protocol reports, such as "n2 becomes the leader". Facts are always recorded. Monitors, the timeline,
 /// metrics and lesson conditions read them.

@@ -203,10 +203,10 @@ impl Place for usize {
 /// index in [`Protocol::invariants`]. It also gives the monitor clock readings and the cluster's health.
 #[derive(Debug, Default)]
 pub struct MonitorReport {
-    pub(crate) violations: SmallVec<[(u16, String, Vec<Subject>); 1]>,
+    pub(crate) violations: SmallVec<(u16, String, Vec<Subject>), 1>,
     has_last_check_failed: bool,
     pub(crate) lab_error: Option<Box<LabError>>,
-    pub(crate) reached_goals: SmallVec<[u16; 2]>,
+    pub(crate) reached_goals: SmallVec<u16, 2>,
     actor_monotonic_time: Time,
     reference_actor_time: Option<Time>,
     is_cluster_healthy: bool,

@@ -67,7 +67,7 @@ impl<'a> FactRecord<'a> {
 #[derive(Clone)]
 pub struct LazyFactValues<'a> {
     storage: FactContentsRef<'a>,
-    cache: OnceCell<SmallVec<[Value; 3]>>,
+    cache: OnceCell<SmallVec<Value, 3>>,
 }
 
 /// A fact's description, formatted on first access. Dereferences to a string.
@@ -371,7 +371,7 @@ impl PartialEq for FactLog {
 /// A type-erased list of one protocol's facts.
 trait FactColumn: Send + Sync {
     fn fact_name_at(&self, index: usize) -> &'static str;
-    fn fact_values_at(&self, index: usize) -> SmallVec<[Value; 3]>;
+    fn fact_values_at(&self, index: usize) -> SmallVec<Value, 3>;
     fn fact_sentence_at(&self, index: usize, actor: ActorId) -> String;
     fn fact_subjects_at(&self, index: usize) -> Vec<Subject>;
     fn truncate(&mut self, len: usize);
@@ -398,7 +398,7 @@ impl<F: Fact> FactColumn for TypedFactColumn<F> {
         self.facts.get(index).map_or("", Fact::name)
     }
 
-    fn fact_values_at(&self, index: usize) -> SmallVec<[Value; 3]> {
+    fn fact_values_at(&self, index: usize) -> SmallVec<Value, 3> {
         self.facts.get(index).map(Fact::values).unwrap_or_default()
     }
 
@@ -434,7 +434,7 @@ impl<F: Fact> FactColumn for TypedFactColumn<F> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use smallvec::smallvec;
+    use smallvec::SmallVec;
 
     #[derive(Clone, Debug, serde::Serialize)]
     struct Counted(u64);
@@ -443,8 +443,8 @@ mod tests {
         fn name(&self) -> &'static str {
             "counted"
         }
-        fn values(&self) -> SmallVec<[Value; 3]> {
-            smallvec![self.0.into()]
+        fn values(&self) -> SmallVec<Value, 3> {
+            SmallVec::from([self.0.into()])
         }
         fn sentence(&self, actor: ActorId) -> String {
             format!("{actor} counted to {}", self.0)

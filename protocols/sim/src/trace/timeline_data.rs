@@ -442,9 +442,9 @@ pub struct OperationRecord {
     /// The key that the operation accesses. Empty if the data has no keys, as with a single register.
     pub key: Arc<str>,
     /// The arguments: a write's value, or the old and new values of a compare-and-set.
-    pub input: SmallVec<[Value; 1]>,
+    pub input: SmallVec<Value, 1>,
     /// The returned values.
-    pub output: SmallVec<[Value; 1]>,
+    pub output: SmallVec<Value, 1>,
     /// When the client invoked the operation.
     pub invoked: Time,
     /// The event in which the client invoked the operation.

@@ -419,7 +419,7 @@ impl<P: Protocol> World<P> {
         &mut self,
         slot: ActorIndex,
         event: EventId,
-        facts: SmallVec<[P::Fact; 4]>,
+        facts: SmallVec<P::Fact, 4>,
         processing_time: Span,
         aborted: Option<AbortReason>,
         recorder: &mut TraceRecorder<'_>,

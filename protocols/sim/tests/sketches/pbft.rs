@@ -12,7 +12,7 @@ use sim::{
     ActorId, Context, Event, Fact, Message, Monitor, Parameter, Parameters, Protocol, RecoveryInfo,
     Simulation, Span, Time,
 };
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug)]
@@ -48,8 +48,8 @@ impl Fact for Committed {
     fn name(&self) -> &'static str {
         "committed"
     }
-    fn values(&self) -> SmallVec<[Value; 3]> {
-        smallvec![Value::from(self.0), Value::from(self.1)]
+    fn values(&self) -> SmallVec<Value, 3> {
+        SmallVec::from([Value::from(self.0), Value::from(self.1)])
     }
     fn sentence(&self, actor: ActorId) -> String {
         format!("{actor} committed request {} as number {}", self.1, self.0)

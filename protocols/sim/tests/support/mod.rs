@@ -45,7 +45,7 @@ impl Fact for NoFact {
     fn name(&self) -> &'static str {
         match *self {}
     }
-    fn values(&self) -> smallvec::SmallVec<[sim::trace::timeline_data::Value; 3]> {
+    fn values(&self) -> smallvec::SmallVec<sim::trace::timeline_data::Value, 3> {
         match *self {}
     }
     fn sentence(&self, _: ActorId) -> String {

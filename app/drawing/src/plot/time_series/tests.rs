@@ -192,7 +192,10 @@ fn pictures() {
             theme::canvas_background_frame(ui).show(ui, |ui| state.ui(ui));
         });
         let palette = Palette::for_theme(theme == Theme::Dark);
-        assert!(painted.pixels.contains(&palette.accent) && painted.pixels.contains(&palette.text), "{name}");
+        assert!(
+            painted.pixels().contains(&palette.accent) && painted.pixels().contains(&palette.text),
+            "{name}"
+        );
         assert_matches_snapshot(name, &painted);
     }
 }

@@ -311,7 +311,7 @@ mod tests {
     use super::*;
     use crate::canvas::sample::strips;
     use sim::view::{StatePanel, StatePanelBody};
-    use smallvec::smallvec;
+    use smallvec::SmallVec;
 
     const RECT: Rect = Rect { min: pos2(0.0, 30.0), max: pos2(703.0, 162.0) };
 
@@ -345,7 +345,7 @@ mod tests {
         let bar = |value: f64, limit| Bar {
             actor: None,
             name: "x".into(),
-            parts: smallvec![(value, Emphasis::Plain)],
+            parts: SmallVec::from([(value, Emphasis::Plain)]),
             limit,
             detail: "".into(),
         };

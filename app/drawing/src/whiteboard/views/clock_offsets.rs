@@ -304,7 +304,7 @@ mod tests {
     use super::*;
     use crate::canvas::sample::strips;
     use sim::view::{ClockReading, StatePanel, StatePanelBody};
-    use smallvec::smallvec;
+    use smallvec::SmallVec;
 
     const RECT: Rect = Rect { min: pos2(0.0, 30.0), max: pos2(703.0, 150.0) };
 
@@ -322,7 +322,7 @@ mod tests {
         for (at, unit) in [(900, "ns"), (90_000, "µs"), (-90_000_000, "ms"), (5_000_000_000, "s")] {
             let row = ClockOffsetRow {
                 actor: sim::ActorId::node(1),
-                marks: smallvec![ClockReading { at, name: "wall".into(), tone: Emphasis::Plain }],
+                marks: SmallVec::from([ClockReading { at, name: "wall".into(), tone: Emphasis::Plain }]),
                 uncertainty: None,
             };
             let scale = ClockOffsetChart { rows: vec![row] };
@@ -339,8 +339,11 @@ mod tests {
     #[test]
     fn true_time_is_visible_even_with_extreme_intervals() {
         for doubt in [(5_000, 9_000), (-9_000, -5_000), (i64::MIN, i64::MAX), (0, 0)] {
-            let row =
-                ClockOffsetRow { actor: sim::ActorId::node(1), marks: smallvec![], uncertainty: Some(doubt) };
+            let row = ClockOffsetRow {
+                actor: sim::ActorId::node(1),
+                marks: SmallVec::new(),
+                uncertainty: Some(doubt),
+            };
             let scale = ClockOffsetChart { rows: vec![row] };
             let ruler = ClockOffsetChartLayout::new(RECT, &scale, Vec2::ZERO);
             assert!(ruler.rows_area.x_range().contains(ruler.offset_to_x(0.0)), "{doubt:?}");

@@ -178,7 +178,7 @@ fn pictures() {
     let palette = Palette::for_theme(true);
     let desk = painted([703.0, 140.0], Theme::Dark, &sample::desk().0.state_panels.remove(0), &[]);
     for colour in [palette.term_fill_colour(1), palette.term_fill_colour(2), palette.term_ink] {
-        assert!(desk.pixels.contains(&colour));
+        assert!(desk.pixels().contains(&colour));
     }
     assert_matches_snapshot("strip-desk", &desk);
     let mut fresh = sample::long_strip(3, 9);
@@ -200,22 +200,21 @@ fn pictures() {
 /// Paints every kind at its preferred height, checks that none uses the verdict colours, and snapshots one of each kind.
 #[test]
 fn pictures_of_every_kind() {
-    let mut kinds = ColorImage::filled([703, 0], Color32::BLACK);
+    let mut kinds: Vec<Color32> = Vec::new();
     for (name, strip) in strips::all() {
         let tabs = [strip.title, "Clocks and more", "Figures"];
         for theme in [Theme::Light, Theme::Dark] {
             let one = painted([703.0, preferred_panel_height(&strip).ceil()], theme, &strip, &tabs);
             let palette = Palette::for_theme(theme == Theme::Dark);
             assert!(
-                !one.pixels.contains(&palette.broken) && !one.pixels.contains(&palette.holds),
+                !one.pixels().contains(&palette.broken) && !one.pixels().contains(&palette.holds),
                 "{name}: verdicts alone are green and red"
             );
             let one_of_its_kind = !name.contains("many") && name != "wide";
             if theme == Theme::Dark && one_of_its_kind {
-                kinds.size[1] += one.size[1];
-                kinds.pixels.extend(one.pixels);
+                kinds.extend(one.pixels());
             }
         }
     }
-    assert_matches_snapshot("strip-kinds", &kinds);
+    assert_matches_snapshot("strip-kinds", &ColorImage::new([703, kinds.len() / 703], kinds));
 }

@@ -214,12 +214,11 @@ impl<M: Model> LinearizabilitySearch<M> {
         let goal = &responses[node.first_unlinearized_response as usize];
         let is_left = |response_index: &&u32| linearized_ahead.binary_search(response_index).is_err();
         let class_of = |response_index: &u32| responses[*response_index as usize].call_class;
-        let updates: SmallVec<[u32; LOOKAHEAD_RESPONSE_COUNT]> =
+        let updates: SmallVec<u32, LOOKAHEAD_RESPONSE_COUNT> =
             pending_ops_cursor.pending_updates.iter().filter(is_left).copied().collect();
-        let reads: SmallVec<[u32; LOOKAHEAD_RESPONSE_COUNT]> =
+        let reads: SmallVec<u32, LOOKAHEAD_RESPONSE_COUNT> =
             pending_ops_cursor.pending_reads.iter().filter(is_left).map(class_of).collect();
-        let update_classes: SmallVec<[u32; LOOKAHEAD_RESPONSE_COUNT]> =
-            updates.iter().map(class_of).collect();
+        let update_classes: SmallVec<u32, LOOKAHEAD_RESPONSE_COUNT> = updates.iter().map(class_of).collect();
         let (wanted, helping) =
             self.pending_preconditions_with_providers(goal.call_class, &update_classes, &reads);
 
@@ -263,8 +262,7 @@ impl<M: Model> LinearizabilitySearch<M> {
                 is_treated_as_overwritten: false,
             })
         });
-        let all: SmallVec<[LinearizationCandidate; LOOKAHEAD_RESPONSE_COUNT]> =
-            answered.chain(lost).collect();
+        let all: SmallVec<LinearizationCandidate, LOOKAHEAD_RESPONSE_COUNT> = answered.chain(lost).collect();
 
         let mut found: Vec<LinearizationCandidate> = Vec::new();
         let mut add = |one: LinearizationCandidate| {

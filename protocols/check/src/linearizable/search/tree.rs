@@ -103,7 +103,7 @@ impl SearchConfiguration {
 /// The key that groups configurations in the memo table. Only a configuration with the same key can make another redundant. The
 /// key holds the index of the first response that is not linearized, the state ID, and the response indexes of the later updates
 /// that are already linearized.
-type ConfigurationMemoKey = (u32, u32, SmallVec<[u32; 4]>);
+type ConfigurationMemoKey = (u32, u32, SmallVec<u32, 4>);
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct ConfigurationTree {

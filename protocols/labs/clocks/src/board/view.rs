@@ -7,7 +7,7 @@ use crate::sync::signed_difference_nanos;
 use crate::truetime::TimeInterval;
 use sim::kit::inspector::*;
 use sim::view::{ClockOffsetChart, ClockOffsetRow, ClockReading};
-use smallvec::smallvec;
+use smallvec::SmallVec;
 use std::sync::Arc;
 
 /// The maximum number of posts in the message board table.
@@ -97,7 +97,7 @@ fn clock_offsets_panel(cluster: &Cluster<'_, MessageBoard>) -> StatePanel {
     let mark = |time, name: &str, tone| ClockReading { at: offset(time), name: name.into(), tone };
     let mut rows = Vec::new();
     if let Some((monotonic, _)) = cluster.clock_readings(Settings::TIME_SERVER) {
-        let marks = smallvec![mark(monotonic, "time server", Emphasis::Leader)];
+        let marks = SmallVec::from([mark(monotonic, "time server", Emphasis::Leader)]);
         rows.push(ClockOffsetRow { actor: Settings::TIME_SERVER, marks, uncertainty: None });
     }
     rows.extend(clocks_of_running_servers(cluster).map(|(actor, server, reading, time)| {

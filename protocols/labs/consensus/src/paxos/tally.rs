@@ -18,7 +18,7 @@ struct TalliedProposal {
 #[derive(Clone, Debug, Default)]
 pub(super) struct AcceptorVoteTally {
     /// For each log slot, every proposal that an acceptor has voted for. Index 0 holds slot 1.
-    proposals_by_slot: ChunkedVec<SmallVec<[TalliedProposal; 1]>>,
+    proposals_by_slot: ChunkedVec<SmallVec<TalliedProposal, 1>>,
     /// The slot and ballot of each vote that each acceptor has cast since it last started. Only these votes can be lost in a
     /// crash.
     votes_since_restart: SortedMap<ActorId, ChunkedVec<(Slot, Ballot)>>,

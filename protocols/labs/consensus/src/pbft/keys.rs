@@ -128,7 +128,7 @@ struct SignatureCache {
     /// The signatures created through this cache, each with its signer's real key.
     created_signatures: BTreeMap<SignerAndStatement, Signature>,
     /// The cached result (true if valid) of verifying each signature that was not found in `created_signatures`.
-    verifications: SortedMap<SignerAndStatement, SmallVec<[(Signature, bool); 1]>>,
+    verifications: SortedMap<SignerAndStatement, SmallVec<(Signature, bool), 1>>,
 }
 
 impl SignatureCache {

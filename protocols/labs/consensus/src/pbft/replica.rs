@@ -58,7 +58,7 @@ pub struct PendingRequest {
 struct PendingSync {
     id: SyncId,
     /// The replica's own votes that are waiting for this fsync. They count towards a quorum only once it completes.
-    own_votes: SmallVec<[Vote; 2]>,
+    own_votes: SmallVec<Vote, 2>,
 }
 
 #[derive(Clone, Debug, Serialize)]

@@ -56,7 +56,7 @@ impl Configuration {
     /// The highest value that a majority of the voters has reached, where `value_of` gives each voter's value. `None` if there are no
     /// voters.
     pub fn majority_value<T: Ord + Copy>(&self, value_of: impl Fn(ActorId) -> T) -> Option<T> {
-        let mut values: SmallVec<[T; 9]> = self.voters.iter().map(|voter| value_of(*voter)).collect();
+        let mut values: SmallVec<T, 9> = self.voters.iter().map(|voter| value_of(*voter)).collect();
         values.sort();
         let index = values.len().checked_sub(self.majority_size())?;
         values.get(index).copied()

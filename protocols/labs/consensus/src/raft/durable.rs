@@ -47,7 +47,7 @@ pub struct Durable {
     pub log: Log,
     pub snapshot: Option<Arc<Snapshot>>,
     /// Configurations in the log, oldest first.
-    configurations_by_index: SmallVec<[(LogIndex, Configuration); 2]>,
+    configurations_by_index: SmallVec<(LogIndex, Configuration), 2>,
 }
 
 impl Durable {

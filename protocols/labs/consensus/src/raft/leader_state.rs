@@ -89,7 +89,7 @@ impl WaitingClient {
 
 impl RaftNode {
     /// The nodes that the leader replicates to: the other voters, servers being removed, and a new server that is catching up.
-    pub(super) fn followers(&self) -> SmallVec<[ActorId; 9]> {
+    pub(super) fn followers(&self) -> SmallVec<ActorId, 9> {
         let Role::Leader(leader) = &self.role else { return SmallVec::new() };
         leader.progress.keys().copied().collect()
     }

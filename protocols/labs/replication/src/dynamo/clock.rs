@@ -35,7 +35,7 @@ struct ClockEntry {
     contiguous_up_to: u64,
     /// The sequence numbers in the entry that are greater than `contiguous_up_to + 1`, in ascending order. For the writes 1, 2, 5
     /// and 7, these are 5 and 7.
-    counters_past_gap: SmallVec<[u64; 1]>,
+    counters_past_gap: SmallVec<u64, 1>,
 }
 
 impl ClockEntry {
@@ -60,7 +60,7 @@ impl ClockEntry {
     /// Adds all the writes of another entry for the same actor.
     fn merge(&mut self, other: &ClockEntry) {
         // The lists can be long if a clock misses one write out of many. A stable sort merges two sorted runs in linear time.
-        self.counters_past_gap.extend_from_slice(&other.counters_past_gap);
+        self.counters_past_gap.extend(&other.counters_past_gap);
         self.counters_past_gap.sort();
         self.counters_past_gap.dedup();
         self.include_up_to(other.contiguous_up_to);
@@ -83,7 +83,7 @@ impl ClockEntry {
 #[display("{}", join_or_fallback(all, " ", "nothing"))]
 pub struct VectorClock {
     /// One entry per actor, sorted by actor.
-    all: SmallVec<[ClockEntry; 1]>,
+    all: SmallVec<ClockEntry, 1>,
 }
 
 impl VectorClock {

@@ -19,7 +19,7 @@ use smallvec::SmallVec;
 pub use super::in_flight::{CoordinatedRequest, QuorumOperation, ReplicaRequest, RequestDeduplicationEntry};
 
 /// The sub-requests of one client request, one for each replica of the key.
-type ReplicaRequests = SmallVec<[ReplicaRequest; 3]>;
+type ReplicaRequests = SmallVec<ReplicaRequest, 3>;
 type SharedVersionSet = Arc<VersionSet>;
 
 impl ReplicaRequest {
@@ -232,7 +232,7 @@ impl Node {
     /// (§4.5).
     fn coordinate_get(&mut self, client: ActorId, request: &KeyRequest, context: &mut Context<'_>) {
         let (id, legs) = (self.next_message_id(), self.plan_replica_requests(&request.key, context));
-        let asked: SmallVec<[ActorId; 3]> = legs.iter().map(|leg| leg.node).collect();
+        let asked: SmallVec<ActorId, 3> = legs.iter().map(|leg| leg.node).collect();
         let kind = QuorumOperation::Get { found: VersionSet::default(), repairing: false };
         self.track_request(id, CoordinatedRequest::new(client, request, kind, legs), context);
         asked.into_iter().for_each(|node| self.fetch_from_replica(id, node, &request.key, context));
@@ -295,7 +295,7 @@ impl Node {
         }
     }
 
-    fn reply_to_get(&mut self, id: u64, responders: SmallVec<[ActorId; 3]>, context: &mut Context<'_>) {
+    fn reply_to_get(&mut self, id: u64, responders: SmallVec<ActorId, 3>, context: &mut Context<'_>) {
         let Some(pending) = self.in_flight_requests.get(&id) else { return };
         let QuorumOperation::Get { found, .. } = &pending.operation else { return };
         // Only the application knows how to reconcile siblings. The clock covers them all, so a put that uses
@@ -342,7 +342,7 @@ impl Node {
             return;
         }
         let (key, entry) = (Arc::clone(&pending.key), Arc::new(found.clone()));
-        let mut behind: SmallVec<[ActorId; 3]> = SmallVec::new();
+        let mut behind: SmallVec<ActorId, 3> = SmallVec::new();
         for leg in &mut pending.replica_requests {
             if leg.owner_responded && !leg.is_repair_sent && leg.is_stale(&entry, context) {
                 leg.is_repair_sent = true;
@@ -376,7 +376,7 @@ impl Node {
         }
         context.set_timer(Timer::Patience(id), context.settings().patience);
         let counts_fallbacks = context.settings().counts_fallbacks_in_quorum();
-        let (mut legs, mut asked) = (pending.replica_requests, SmallVec::<[(ActorId, ActorId); 4]>::new());
+        let (mut legs, mut asked) = (pending.replica_requests, SmallVec::<(ActorId, ActorId), 4>::new());
         for index in 0..legs.len() {
             if Self::counts_towards_quorum(&legs[index], context) {
                 continue;
@@ -493,7 +493,7 @@ impl Node {
             || (request.fallback_responded && context.settings().counts_fallbacks_in_quorum())
     }
 
-    fn quorum_responders(pending: &CoordinatedRequest, context: &Context<'_>) -> SmallVec<[ActorId; 3]> {
+    fn quorum_responders(pending: &CoordinatedRequest, context: &Context<'_>) -> SmallVec<ActorId, 3> {
         let counted = pending.replica_requests.iter().filter(|leg| Self::counts_towards_quorum(leg, context));
         counted.map(|leg| if leg.owner_responded { leg.owner } else { leg.node }).collect()
     }

@@ -124,10 +124,10 @@ pub enum Fact {
     Differs { node: ActorId, parts: u64 },
     #[says("{me} acknowledges {client}'s request “{text}” after processing the write {on_replicas}", on_replicas = describe_replicas(me, "on", by))]
     #[values(client, text, by[..])]
-    Acknowledged { client: ActorId, key: Key, text: Arc<str>, by: SmallVec<[ActorId; 3]> },
+    Acknowledged { client: ActorId, key: Key, text: Arc<str>, by: SmallVec<ActorId, 3> },
     #[says("{me} returns {result} to {client} after reading {from_replicas}", result = quote_client_result(text), from_replicas = describe_replicas(me, "from", by))]
     #[values(client, text, by[..])]
-    Read { client: ActorId, key: Key, text: Arc<str>, by: SmallVec<[ActorId; 3]> },
+    Read { client: ActorId, key: Key, text: Arc<str>, by: SmallVec<ActorId, 3> },
     #[says("{me} returns an error for {client}'s request “{text}”, because it got {} but needs {needed} for a quorum", pluralize(u64::from(*had), "response"))]
     #[values(client, text, had)]
     #[matters]

@@ -48,7 +48,7 @@ pub struct CoordinatedRequest {
     /// The request's label, for display.
     pub(super) label: Arc<str>,
     pub(super) operation: QuorumOperation,
-    pub(super) replica_requests: SmallVec<[ReplicaRequest; 3]>,
+    pub(super) replica_requests: SmallVec<ReplicaRequest, 3>,
     /// True once the coordinator has responded to the client. After that, the request is kept only to bring the key's remaining
     /// replicas up to date.
     pub(super) has_replied_to_client: bool,

@@ -61,7 +61,7 @@ pub const TOMBSTONE_TEXT: &str = "deleted";
 #[display("{}", join_or_fallback(versions, " | ", "nothing"))]
 pub struct VersionSet {
     /// Mutually concurrent versions (siblings), sorted by write ID.
-    versions: SmallVec<[Arc<Version>; 1]>,
+    versions: SmallVec<Arc<Version>, 1>,
 }
 
 impl From<Version> for VersionSet {
@@ -129,7 +129,7 @@ impl VersionSet {
 
     /// Merges `other` into this entry. Returns true if the entry changed.
     pub fn merge(&mut self, other: &VersionSet, conflicts: ConflictResolution) -> bool {
-        let before: SmallVec<[(Dot, Time); 4]> = self.dots_with_timestamps().collect();
+        let before: SmallVec<(Dot, Time), 4> = self.dots_with_timestamps().collect();
         for theirs in &other.versions {
             match self.versions.binary_search_by_key(&theirs.dot, |version| version.dot) {
                 Err(index) => self.versions.insert(index, Arc::clone(theirs)),

@@ -8,7 +8,7 @@ use smallvec::SmallVec;
 const PRODUCER_DEDUP_WINDOW: usize = 5;
 
 /// The offsets and sequence numbers of a producer's latest records.
-type LatestSequences = SmallVec<[(u64, ProducerSequence); PRODUCER_DEDUP_WINDOW]>;
+type LatestSequences = SmallVec<(u64, ProducerSequence), PRODUCER_DEDUP_WINDOW>;
 
 /// A record's producer epoch and its sequence number within the partition. A producer that gives up on a record bumps its epoch
 /// and restarts at 0.

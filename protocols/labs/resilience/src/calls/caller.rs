@@ -49,7 +49,7 @@ pub struct OutboundCall {
     deadline: Time,
     attempt_count: u32,
     /// Attempts in flight that have not timed out.
-    attempts_in_flight: SmallVec<[CallAttempt; 2]>,
+    attempts_in_flight: SmallVec<CallAttempt, 2>,
     /// Attempts that timed out during the grace period, and whose outcome the circuit breaker has not counted yet.
     overdue_attempts: Vec<CallAttempt>,
     /// Whether a retry is scheduled and waiting for its backoff to elapse.

@@ -8,9 +8,9 @@ use smallvec::SmallVec;
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
     /// The index servers that are in a planned restart.
-    servers_in_planned_restart: SmallVec<[ActorId; 4]>,
+    servers_in_planned_restart: SmallVec<ActorId, 4>,
     /// The storage servers that are in service.
-    in_service_storage_servers: SmallVec<[ActorId; 16]>,
+    in_service_storage_servers: SmallVec<ActorId, 16>,
     /// The lease duration, or `None` if storage servers hold no leases.
     lease_duration: Option<Span>,
     /// The monitor's own record of each storage server's lease, built from the lookups and renewals that the server reports. All

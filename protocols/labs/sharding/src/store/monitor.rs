@@ -12,7 +12,7 @@ use sim::prelude::*;
 use smallvec::SmallVec;
 
 /// The key positions (keys or hash buckets) that a server owns, as (inclusive start, exclusive end) ranges.
-type OwnedRanges = SmallVec<[(u16, u16); 8]>;
+type OwnedRanges = SmallVec<(u16, u16), 8>;
 
 /// A shard that has received too large a share of the requests in consecutive reporting intervals, and so should be split.
 #[derive(Clone, Copy, Debug)]

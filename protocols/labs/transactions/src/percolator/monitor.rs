@@ -23,7 +23,7 @@ struct AccountState {
 
 /// The accounts on which a transaction was committed (`true`) or rolled back (`false`), each with the transaction's
 /// name. Two transactions share a start timestamp only if the oracle reissues it.
-type IsCommittedByAccount = SmallVec<[(Account, bool, Arc<str>); 2]>;
+type IsCommittedByAccount = SmallVec<(Account, bool, Arc<str>), 2>;
 
 #[derive(Clone, Debug)]
 pub struct Monitor {

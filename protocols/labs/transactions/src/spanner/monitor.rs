@@ -14,7 +14,7 @@ const MAX_TRACKED_TRANSACTIONS_OR_ACCOUNTS: usize = 1_024;
 /// The timestamps at which an account has been written and read.
 #[derive(Clone, Debug, Default)]
 struct AccountHistory {
-    write_timestamps: SmallVec<[Time; 8]>,
+    write_timestamps: SmallVec<Time, 8>,
     /// The highest timestamp at which a read was served.
     highest_read_timestamp: Time,
     /// The client that read at `highest_read_timestamp`.

@@ -82,7 +82,7 @@ struct LatestClientTransaction {
 }
 
 /// The amount that a transaction adds to each account that it writes.
-type BalanceDeltas = SmallVec<[(Account, Coins); 2]>;
+type BalanceDeltas = SmallVec<(Account, Coins), 2>;
 
 /// How often the monitor checks whether a participant has been in doubt for too long, while no fault is active.
 const IN_DOUBT_CHECK_INTERVAL: Span = Span::millis(250);

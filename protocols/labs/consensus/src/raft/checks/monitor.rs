@@ -71,7 +71,7 @@ struct TrackedNode {
 pub struct Monitor {
     nodes: Vec<TrackedNode>,
     /// All entries ever seen at each index, starting at index 1.
-    entries_by_index: ChunkedVec<SmallVec<[ObservedLogEntry; 1]>>,
+    entries_by_index: ChunkedVec<SmallVec<ObservedLogEntry, 1>>,
     leader_by_term: Arc<SortedMap<Term, ActorId>>,
     candidate_by_term_and_voter: Arc<SortedMap<(Term, ActorId), ActorId>>,
     candidates_by_term: Arc<SortedMap<Term, SortedSet<ActorId>>>,
@@ -476,7 +476,7 @@ impl Monitor {
     }
 
     /// The nodes that are currently leaders of a term above `term`, with their terms.
-    fn leaders_of_later_terms(&self, term: Term) -> SmallVec<[(ActorId, Term); 2]> {
+    fn leaders_of_later_terms(&self, term: Term) -> SmallVec<(ActorId, Term), 2> {
         let nodes = (0u16..).zip(&self.nodes);
         let later = nodes.filter(|(_, record)| record.is_leader && record.term > term);
         later.map(|(number, record)| (ActorId::node(number), record.term)).collect()

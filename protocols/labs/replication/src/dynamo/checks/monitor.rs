@@ -22,11 +22,11 @@ struct ReplicaState {
     /// The IDs of the versions of the key that the node stores, not counting hints, and of all the writes that they superseded.
     stored_clock: VectorClock,
     /// The IDs of the versions of the key that the node currently stores, not counting hints.
-    stored_version_dots: SmallVec<[Dot; 2]>,
+    stored_version_dots: SmallVec<Dot, 2>,
     /// The versions of the key that the node holds as hints, and all the writes that they superseded.
     hints_clock: VectorClock,
     /// The IDs of the versions of the key that the node holds as hints for other nodes.
-    hint_dots: SmallVec<[Dot; 2]>,
+    hint_dots: SmallVec<Dot, 2>,
     /// The writes that the node has stored or seen superseded, used to detect resurrected versions. A version is resurrected if
     /// it leaves `stored_version_dots` and later reappears there. The set is reset when the node restarts or hands off the key.
     writes_seen_since_restart: VectorClock,
@@ -427,7 +427,7 @@ impl Monitor {
     ) {
         let Some(node @ &Node { id, .. }) = node else { return };
         let entry = node.durable().entries.get(key).cloned().unwrap_or_default();
-        let (seen, current) = (entry.combined_clock(), entry.dots().collect::<SmallVec<[Dot; 2]>>());
+        let (seen, current) = (entry.combined_clock(), entry.dots().collect::<SmallVec<Dot, 2>>());
         let (mut hinted, mut hinted_current) = (VectorClock::new(), SmallVec::new());
         for (_, entry) in node.durable().hints_for_key(key) {
             hinted.merge(&entry.combined_clock());

@@ -43,10 +43,7 @@ pub(super) type MutationFn<'c, 'a> = &'c mut dyn FnMut(&mut Evaluator<'a>, &mut 
 impl<'a> Evaluator<'a> {
     /// Evaluates the indexes and method arguments in `links` from left to right. As in Rhai, this happens before the value at the
     /// start of the chain is evaluated.
-    fn evaluate_links(
-        &mut self,
-        links: &'a [ChainLink],
-    ) -> EvalResult<SmallVec<[EvaluatedChainLink<'a>; 3]>> {
+    fn evaluate_links(&mut self, links: &'a [ChainLink]) -> EvalResult<SmallVec<EvaluatedChainLink<'a>, 3>> {
         self.meter.charge_steps(links.len() as u64)?;
         let mut steps = SmallVec::new();
         for link in links {

@@ -43,7 +43,7 @@ fn range_from_arguments(length: usize, arguments: &[Value]) -> Option<Range<usiz
                 None => range.read_lock::<RangeInclusive<i64>>().map(|it| (*it.start(), *it.end(), 1))?,
             };
             let start = start.max(0);
-            (start, (end.max(start) - start).saturating_add(extra))
+            (start, end.saturating_sub(start).saturating_add(extra))
         }
         _ => return None,
     };
@@ -87,9 +87,9 @@ impl Evaluator<'_> {
                 Arc::make_mut(array).push(item.clone());
                 return Ok(Some(Value::Unit));
             }
-            ("set", [Value::Int(index), item]) => match clamp_offset(length, *index) {
-                index if index < length => (index..index + 1, vec![item.clone()], nothing),
-                _ => return Ok(Some(Value::Unit)),
+            ("set", [Value::Int(index), item]) => match resolve_index(length, *index) {
+                Some(index) => (index..index + 1, vec![item.clone()], nothing),
+                None => return Ok(Some(Value::Unit)),
             },
             ("append", [Value::Array(other)]) => (length..length, other.copy_range(0..other.len()), nothing),
             ("insert", [Value::Int(index), item]) => {
@@ -129,7 +129,7 @@ impl Evaluator<'_> {
                 None => return Ok(None),
             },
             ("drain" | "retain", selected) => match range_from_arguments(length, selected) {
-                Some(range) if name == "drain" || range.is_empty() => (range, Vec::new(), Value::from),
+                Some(range) if name == "drain" => (range, Vec::new(), Value::from),
                 Some(range) => {
                     self.meter.charge_steps(length as u64)?;
                     let before = items.copy_range(0..range.start);
@@ -156,7 +156,9 @@ impl Evaluator<'_> {
         Ok(Some(match (name, args) {
             ("len", []) => Value::from_usize(length),
             ("is_empty", []) => Value::Bool(items.is_empty()),
-            ("get", [Value::Int(index)]) => items.get(offset(index)).cloned().unwrap_or_default(),
+            ("get", [Value::Int(index)]) => {
+                resolve_index(length, *index).map(|index| items[index].clone()).unwrap_or_default()
+            }
             ("contains", [wanted]) => Value::Bool(self.position_of(items, wanted, 0)?.is_some()),
             ("index_of", [wanted]) => index_value(self.position_of(items, wanted, 0)?),
             ("index_of", [item, Value::Int(from)]) => {

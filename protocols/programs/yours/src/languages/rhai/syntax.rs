@@ -55,7 +55,7 @@ pub(super) enum ExprKind {
     Constant(Value),
     InterpolatedString(Vec<Expr>),
     Array(Vec<Expr>),
-    /// A map literal. Holds its sorted keys, and its value expressions in source order, each paired with the index of its key.
+    /// A map literal. Holds its sorted keys, and its values in the order of evaluation, each with the index of its key.
     Map(Arc<Vec<ImmutableString>>, Vec<(usize, Expr)>),
     Variable(NameId),
     This,
@@ -380,6 +380,41 @@ impl AstLowering {
         Expr { kind, position }
     }
 
+    /// Lowers a map literal. Rhai's parser puts every key in `template`, with its value if that is a constant, and lists the other
+    /// values in `computed`.
+    fn lower_map(
+        &mut self,
+        template: &rhai::Map,
+        computed: &[(rhai::Ident, rhai::Expr)],
+        position: Position,
+    ) -> ExprKind {
+        let keys: Vec<ImmutableString> = template.keys().map(|key| key.as_str().into()).collect();
+        let computed_keys: BTreeSet<&str> = computed.iter().map(|(key, _)| key.as_str()).collect();
+
+        let mut entries = Vec::with_capacity(keys.len());
+        for (index, (key, constant)) in template.iter().enumerate() {
+            if !computed_keys.contains(key.as_str()) {
+                entries.push((index, self.lower_constant(constant, position)));
+            }
+        }
+        for (key, value) in computed {
+            entries.push((keys.binary_search(&key.name).unwrap_or_default(), self.lower_expr(value)));
+        }
+        ExprKind::Map(Arc::new(keys), entries)
+    }
+
+    /// Turns a constant back into a literal, so that an array or a map costs the same steps and memory wherever it is written.
+    fn lower_constant(&mut self, constant: &rhai::Dynamic, position: Position) -> Expr {
+        let kind = if let Ok(items) = constant.as_array_ref() {
+            ExprKind::Array(items.iter().map(|item| self.lower_constant(item, position)).collect())
+        } else if let Ok(map) = constant.as_map_ref() {
+            self.lower_map(&map, &[], position)
+        } else {
+            ExprKind::Constant(rhai_builtins::from_dynamic(constant))
+        };
+        Expr { kind, position }
+    }
+
     fn lower_expr(&mut self, expression: &rhai::Expr) -> Expr {
         use rhai::Expr as E;
         let kind = match expression {
@@ -397,14 +432,7 @@ impl AstLowering {
             E::Unit(_) => ExprKind::Constant(Value::Unit),
             E::InterpolatedString(parts, _) => ExprKind::InterpolatedString(self.lower_exprs(parts)),
             E::Array(items, _) => ExprKind::Array(self.lower_exprs(items)),
-            E::Map(map, _) => {
-                let keys: Vec<ImmutableString> = map.1.keys().map(|key| key.as_str().into()).collect();
-                let entry = |(key, value): &(rhai::Ident, E)| {
-                    (keys.binary_search(&key.name).unwrap_or_default(), self.lower_expr(value))
-                };
-                let values = map.0.iter().map(entry).collect();
-                ExprKind::Map(Arc::new(keys), values)
-            }
+            E::Map(map, position) => self.lower_map(&map.1, &map.0, *position),
             E::Variable(variable, ..) => ExprKind::Variable(self.intern_name(&variable.1)),
             E::ThisPtr(_) => {
                 self.function_uses_this = true;
