@@ -4,6 +4,7 @@
 mod illustration;
 
 use std::fmt::Write;
+use text::escape::escape_markup;
 
 use actions::{Action, LessonAction};
 use lessons::condition::ConditionEventWindow;
@@ -11,7 +12,6 @@ use lessons::format::notes::Note;
 use lessons::format::prose::{Paragraph, RenderedProseSpan};
 use lessons::scene::{MarkedPhrase, Passage};
 use lessons::{Lesson, StepPhase};
-use run::format::export::escape_markup;
 use run::{Playback, Run};
 use state::State;
 use state::learning::lesson::ActiveLesson;

@@ -238,10 +238,10 @@ fn hand_ins_keep_their_mark() {
 /// The quick tests leave out the stage's search.
 #[test]
 fn a_solved_stage_folder_keeps_its_marks() {
-    let (filter, points) =
-        testkit::pick_by_test_depth((["-k", "not any-faults"].as_slice(), 14.0), ([].as_slice(), 16.0));
+    let (filter, skipped_points) =
+        testkit::pick_by_test_depth((["-k", "not any-faults"].as_slice(), 2.0), ([].as_slice(), 0.0));
 
-    for release in ["c4d5c14", "25c1b36"] {
+    for (release, points) in [("c4d5c14", 16.0), ("25c1b36", 23.0)] {
         // Testing a folder writes to it.
         let folder = Folder::new();
         for file in files(release, "stage-1", "", "") {
@@ -249,7 +249,7 @@ fn a_solved_stage_folder_keeps_its_marks() {
         }
 
         let (report, _) = potholes_json(&[&["test", folder.0.to_str().unwrap()], filter].concat());
-        assert_eq!(report["points"].as_f64(), Some(points), "{release}: {report}");
+        assert_eq!(report["points"].as_f64(), Some(points - skipped_points), "{release}: {report}");
         assert_eq!(report["points"], report["max_points"]);
     }
 }

@@ -28,7 +28,7 @@ pub use condition::Condition;
 pub use format::file::{
     AnswerChoice, Hint, HintKind, Lesson, LessonFileError, LessonStep, PredictionQuestion,
 };
-pub use format::suggestions::{closest_match, unknown_word_message};
+pub use format::suggestions::unknown_word_message;
 pub use library::bundled::register_lessons;
 pub use library::folder::{CourseFileKind, LessonFolder};
 pub use library::handle::LessonHandle;

@@ -1,12 +1,7 @@
-//! Small text formatting helpers: capitalisation, plurals, rounding and truncation.
+//! Small text formatting helpers: plurals, rounding and truncation.
 
 use crate::number_format::format_number;
-
-/// Capitalises the first letter.
-pub fn capitalize_first(text: &str) -> String {
-    let mut characters = text.chars();
-    characters.next().map_or_else(String::new, |first| first.to_uppercase().chain(characters).collect())
-}
+use text::shorten;
 
 /// Formats a count with its noun, pluralised as needed: `1 run`, `12 400 runs`.
 pub fn format_count_with_noun(count: u64, noun: &str) -> String {
@@ -104,7 +99,6 @@ mod tests {
 
     #[test]
     fn text_helpers_format_as_documented() {
-        assert_eq!((capitalize_first("leader"), capitalize_first("")), ("Leader".to_owned(), String::new()));
         assert_eq!(
             (format_count_with_noun(1, "run"), format_count_with_noun(12_400, "run")),
             ("1 run".to_owned(), "12 400 runs".to_owned())

@@ -150,7 +150,7 @@ pub fn read_file(path: &Path) -> Result<ProgramFile, CliError> {
         return Err(error_in(path, run::format::text_format::ParseRunErrorKind::ProgramTooLong));
     }
     let text =
-        lessons::format::text_decoding::decode_program_file(&bytes).map_err(|error| error_in(path, error))?;
+        lessons::format::text_decoding::decode_text_file(&bytes).map_err(|error| error_in(path, error))?;
     Ok(ProgramFile::new(&path.file_name().unwrap_or_default().to_string_lossy(), &text))
 }
 

@@ -1,6 +1,7 @@
 //! Prepares text for printing.
 
 use sim::kit::capitalized;
+use text::shorten;
 
 /// Returns the first 40 characters of user input, for quoting in an error message.
 pub fn truncate_for_error_message(text: &str) -> String {

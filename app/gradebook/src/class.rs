@@ -263,12 +263,16 @@ fn advice(counts: &Counts, roster: &Roster, args: &GradeArgs) -> Vec<String> {
             roster.format == Format::Canvas && options.feedback.is_none(),
             "Canvas imports no comments from this file. To give students the reasons for their marks, add --feedback FOLDER.",
         ),
-        (
-            roster.may_write_garbled_text(),
-            "The roster is not UTF-8, and was read as Windows-1252. If names or comments look wrong, save it as “CSV UTF-8” and grade again.",
-        ),
     ];
-    lines.into_iter().filter(|(applies, _)| *applies).map(|(_, line)| line.to_owned()).collect()
+    let encoding = roster.doubtful_encoding().map(|encoding| {
+        format!("The roster is not UTF-8, and was read as {encoding}. If names or comments look wrong, save it as “CSV UTF-8” and grade again.")
+    });
+    lines
+        .into_iter()
+        .filter(|(applies, _)| *applies)
+        .map(|(_, line)| line.to_owned())
+        .chain(encoding)
+        .collect()
 }
 
 /// Enters the mark and the feedback of the student at `index`, and returns the first cell of the report's line.

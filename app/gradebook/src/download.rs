@@ -287,7 +287,7 @@ fn file_upload(source: String, bytes: Result<Vec<u8>, String>) -> Upload {
     let is_code = ["py", "rhai", "wasm"].iter().any(|extension| has_extension(&source, extension));
     let content = bytes.and_then(|bytes| match has_extension(&source, "wasm") {
         true => Ok(Content::Module(bytes.into())),
-        false => lessons::format::text_decoding::decode_program_file(&bytes).map(Content::Text),
+        false => lessons::format::text_decoding::decode_text_file(&bytes).map(Content::Text),
     });
     Upload { is_unopened: is_code && content.is_err(), ..Upload::new(source, content) }
 }

@@ -35,7 +35,7 @@ impl Key {
     }
 
     fn to_hex(self) -> String {
-        self.0.map(|byte| format!("{byte:02x}")).concat()
+        hex::encode(self.0)
     }
 }
 

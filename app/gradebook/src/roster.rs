@@ -8,6 +8,8 @@ use lessons::assignment::format::scheme::format_points;
 
 use crate::file_names::is_number;
 use crate::{classroom50, uploads};
+use lessons::format::text_decoding::DecodedText;
+use text::escape::escape_markup;
 
 const MAX_ROSTER_BYTES: u64 = 16 << 20;
 /// The columns that hold an ID that a student would know, as [`column_key`] spells them. The best comes first.
@@ -64,7 +66,7 @@ pub struct Roster {
     /// The points that the gradebook gives this assignment.
     pub maximum: Option<f64>,
     /// Whether the file was not Unicode, so that its encoding had to be guessed.
-    is_encoding_guessed: bool,
+    guessed_encoding: Option<&'static str>,
     header: Vec<String>,
     mark_column: usize,
 }
@@ -161,8 +163,8 @@ impl Roster {
     /// Reads a roster. `column` is the assignment's name in the gradebook.
     pub fn read(path: &Path, column: &str) -> Result<Self, String> {
         let bytes = uploads::read_file(path, MAX_ROSTER_BYTES)?;
-        let text = lessons::format::text_decoding::decode_program_file(&bytes)
-            .map_err(|reason| format!("{reason}. Save the roster as CSV"))?;
+        let DecodedText { text, guessed_encoding } =
+            DecodedText::new(&bytes).map_err(|reason| format!("{reason}. Save the roster as CSV"))?;
         let (format, header_row, mut rows) = b",;\t".iter().find_map(|delimiter| read_table(&text, *delimiter)).ok_or(
             "no column identifies the students. Use Canvas's gradebook export, Moodle's grading worksheet (in English), or a CSV \
              file with a column “Email”, “Username” or “Student ID”",
@@ -183,9 +185,8 @@ impl Roster {
                 width
             }),
         };
-        let is_encoding_guessed = lessons::format::text_decoding::decode_text_file(&bytes).is_err();
         let mut roster =
-            Self { format, students: Vec::new(), maximum: None, is_encoding_guessed, header, mark_column };
+            Self { format, students: Vec::new(), maximum: None, guessed_encoding, header, mark_column };
         for (number, mut cells) in (header_row + 1..).zip(rows) {
             if cells.iter().skip(width).any(|cell| !cell.is_empty()) {
                 return Err(format!(
@@ -298,7 +299,7 @@ impl Roster {
             .and_then(|(before, rest)| Some([before, rest.split_once(']')?.1].concat()));
         let comment = around.unwrap_or_else(|| cell.clone());
         // Moodle displays this as HTML, and it can quote a student's program.
-        let feedback = run::format::export::escape_markup(feedback).replace('[', "(").replace(']', ")");
+        let feedback = escape_markup(feedback).replace('[', "(").replace(']', ")");
         let feedback = escape_formula(&feedback);
         format!("{} {FEEDBACK_OPENING}{feedback}]", comment.trim()).trim_start().clone_into(cell);
         !comment.trim().is_empty()
@@ -310,10 +311,10 @@ impl Roster {
         self.students.iter().filter(|student| student.is_changed || self.format == Format::Plain)
     }
 
-    /// Whether the file to import may have garbled letters, because they were read in the wrong encoding.
-    pub fn may_write_garbled_text(&self) -> bool {
-        self.is_encoding_guessed
-            && self.students_to_write().flat_map(|student| &student.cells).any(|cell| !cell.is_ascii())
+    /// The encoding that was guessed for the roster, if a wrong guess would garble letters in the file to import.
+    pub fn doubtful_encoding(&self) -> Option<&'static str> {
+        let mut cells = self.students_to_write().flat_map(|student| &student.cells);
+        self.guessed_encoding.filter(|_| cells.any(|cell| !cell.is_ascii()))
     }
 
     /// The file to import. It leaves out other assignments, so that importing it cannot undo newer marks there. The marks per

@@ -77,14 +77,5 @@ pub(super) fn unanswered_operations_footnote(lab: &dyn Lab, operations: &Operati
 
 /// A path as an argument of a command that the user can paste.
 pub(super) fn shell_quoted(path: &Path) -> String {
-    let text = path.to_string_lossy();
-    let is_plain = |c: char| c.is_alphanumeric() || "-_./:".contains(c) || c == std::path::MAIN_SEPARATOR;
-    if text.chars().all(is_plain) {
-        return text.into_owned();
-    }
-    // `cmd` knows only double quotes, inside which PowerShell expands these two characters.
-    if cfg!(windows) && !text.contains(['$', '`']) {
-        return format!("\"{text}\"");
-    }
-    format!("'{}'", text.replace('\'', if cfg!(windows) { "''" } else { "'\\''" }))
+    text::escape::shell_word(&path.to_string_lossy())
 }

@@ -2,7 +2,7 @@
 
 use drawing::raster::{self, ImageFormat, ScreenshotOptions, TextAlternative};
 use eframe::egui::{Theme, Vec2, vec2};
-use run::format::export::escape_markup;
+use text::escape::escape_markup;
 use window::files::export::describe_scene;
 use window::shell::{App, SCREENSHOT_SETTLE_FRAMES};
 

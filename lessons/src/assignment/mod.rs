@@ -18,11 +18,12 @@ pub use marking::grading::Grader;
 
 use crate::condition::Condition;
 use crate::format::prose::Paragraph;
-use crate::{closest_match, unknown_word_message};
+use crate::unknown_word_message;
 use run::Run;
 use sim::RunPosition;
 use sim::kit::pluralize;
 use sim::names::NameKind;
+use text::spelling::closest_match;
 
 /// The maximum length, in characters, of the task text in a legacy assignment link. The text becomes the assignment's title, and
 /// any excess is cut off.

@@ -8,9 +8,9 @@ use super::LessonProblem;
 use crate::condition::Condition;
 use crate::format::file::{Lesson, LessonStep};
 use crate::format::markdown::{fenced_blocks, without_comments};
-use crate::format::suggestions::closest_match;
 use crate::scene::{FigureLine, resembles_figure};
 use crate::task::{Miss, resembles_controls};
+use text::spelling::closest_match;
 
 /// Returns the lines of a lesson's source `text` that are not read as what they were meant to be.
 pub fn lesson_misspellings(lesson: &Lesson, text: &str) -> Vec<LessonProblem> {

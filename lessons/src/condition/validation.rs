@@ -5,7 +5,7 @@
 //! such a name is rejected only if it looks like a typo of a known one. [`crate::check::warnings`] reports the other unknown names.
 
 use super::{Condition, Expression, eval, spelling};
-use crate::format::suggestions::{closest_match, unknown_word_message, validate_id_or_alias};
+use crate::format::suggestions::{unknown_word_message, validate_id_or_alias};
 use run::report::RunExecution;
 use run::{Playback, Run};
 use sim::collections::ordered::SortedSet;
@@ -15,6 +15,7 @@ use sim::lab::InvariantMode;
 use sim::names::NameKind as IdKind;
 use sim::{ActorId, Time};
 use std::cell::OnceCell;
+use text::spelling::closest_match;
 
 /// The type of a function's parameter.
 #[derive(Clone, Copy, PartialEq, Eq)]

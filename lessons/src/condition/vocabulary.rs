@@ -5,7 +5,7 @@
 //! a warning and not an error.
 
 use super::{Condition, Expression};
-use crate::format::suggestions::{closest_match, unknown_word_message};
+use crate::format::suggestions::unknown_word_message;
 use run::report::RunExecution;
 use run::search::randomize;
 use run::{Playback, Run};
@@ -15,6 +15,7 @@ use sim::command::chaos::ChaosLevel;
 use sim::names::NameKind;
 use sim::trace::Trace;
 use sim::trace::timeline_data::TimelineActorState;
+use text::spelling::closest_match;
 
 /// How many sample runs are searched for a name before it is reported as unknown, not counting one extra run for each of the
 /// lab's potholes (planted bugs).

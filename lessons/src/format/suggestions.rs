@@ -2,27 +2,7 @@
 
 use run::Run;
 use sim::names::NameKind;
-
-/// The length, in characters, above which an unknown word gets no "did you mean" suggestion.
-const MAX_TYPO_WORD_CHARS: usize = 60;
-
-/// Returns the known word that is closest to `word`, if it is close enough for `word` to be a typo of it.
-pub fn closest_match<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    let word = word.to_lowercase();
-    let max_edits = match word.chars().count() {
-        0..=2 => 0,
-        3..=4 => 1,
-        5..=10 => 2,
-        11..=MAX_TYPO_WORD_CHARS => 3,
-        _ => return None,
-    };
-    let distance = |known: &str| strsim::osa_distance(&word, &known.to_lowercase());
-    let near = known
-        .into_iter()
-        .map(|known| (distance(known), known))
-        .filter(|(distance, _)| *distance <= max_edits);
-    near.min_by_key(|(distance, _)| *distance).map(|(_, known)| known)
-}
+use text::spelling::closest_match;
 
 /// The sentence to append to an error about `word` if it is a typo of a known word, with the full stop before it. Otherwise empty.
 pub(crate) fn suggestion<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> String {
@@ -70,11 +50,6 @@ mod tests {
     #[test]
     fn typos_get_a_suggestion_and_other_words_do_not() {
         let known = ["broken", "holds", "down", "up"];
-        assert_eq!(closest_match("brokn", known), Some("broken"));
-        assert_eq!(closest_match("Hodls", known), Some("holds"));
-        assert_eq!(closest_match("banana", known), None);
-        assert_eq!(closest_match("ip", known), None, "of two letters one is half the word");
-        assert_eq!(closest_match(&"x".repeat(100_000), known), None);
         assert!(unknown_word_message("word", "brokn", &known).ends_with("did you mean “broken”?"));
         assert!(
             unknown_word_message("word", "banana", &known).ends_with("use one of broken, holds, down, up")

@@ -19,8 +19,9 @@ use crate::condition::Condition;
 use crate::condition::validation::ConditionValidator;
 use crate::condition::vocabulary::{KnownLabNames, LabNameCategory};
 use crate::format::file::AnswerChoice;
-use crate::format::suggestions::{closest_match, suggestion, unknown_word_message};
+use crate::format::suggestions::{suggestion, unknown_word_message};
 use crate::{LessonSession, LessonStep};
+use text::spelling::closest_match;
 
 pub(crate) struct SceneChecker<'a> {
     session: &'a LessonSession,

@@ -1,13 +1,10 @@
-//! Helpers for building grammatical sentences.
+//! Phrases for the checkers' explanations.
 
 use std::fmt::Display;
 
-use crate::value::Value;
+pub(crate) use text::english::{capitalized, join_as_prose_list, pluralize};
 
-/// A count with its noun, which must form its plural with "s": "1 step", "3 steps".
-pub(crate) fn pluralize(count: u64, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
-}
+use crate::value::Value;
 
 /// A part of a total: "3 of 5 operations", "all 3 operations", "both operations" or "the only operation".
 pub(crate) fn describe_part_of_total(part: u64, total: u64, noun: &str) -> String {
@@ -16,25 +13,6 @@ pub(crate) fn describe_part_of_total(part: u64, total: u64, noun: &str) -> Strin
         (2, 2) => format!("both {noun}s"),
         _ if part == total => format!("all {}", pluralize(total, noun)),
         _ => format!("{part} of {}", pluralize(total, noun)),
-    }
-}
-
-/// A list in prose: "T1", "T1 and T2", "T1, T2 and T3".
-pub(crate) fn join_with_and(items: &[String]) -> String {
-    match items {
-        [] => String::new(),
-        [only] => only.clone(),
-        [rest @ .., last] => format!("{} and {last}", rest.join(", ")),
-    }
-}
-
-/// Capitalises the first word of a sentence, unless that word is an ID such as `c1`.
-pub(crate) fn capitalized(sentence: &str) -> String {
-    let word = sentence.split(' ').next().unwrap_or_default();
-    let mut letters = sentence.chars();
-    match letters.next() {
-        Some(first) if !word.contains(char::is_numeric) => first.to_uppercase().chain(letters).collect(),
-        _ => sentence.to_owned(),
     }
 }
 

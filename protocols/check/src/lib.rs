@@ -3,7 +3,7 @@
 //! A lab does not call this crate. It names a model from [`models`] and claims each [`Guarantee`](names::Guarantee) by ID, and
 //! Potholes checks its clients' history.
 //!
-//! Within the workspace, this crate depends only on `shorten`. It must not know about the simulator, protocols or the UI,
+//! Within the workspace, this crate depends only on `text`. It must not know about the simulator, protocols or the UI,
 //! and it must not use the wall clock, threads, I/O or hash-map iteration order.
 //!
 //! Pass the events of a run to a [`LinearizabilityMonitor`] as they happen, and ask for the [`LinearizabilityVerdict`] at any time. After a

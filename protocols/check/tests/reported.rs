@@ -161,7 +161,6 @@ fn any_form_may_be_in_utf_16() {
         for bytes in [
             marked.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>(),
             marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
-            text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
         ] {
             let options = HistoryReadOptions {
                 model: (comes_out == "holds").then(|| "set".parse().unwrap()),

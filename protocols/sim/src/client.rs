@@ -18,6 +18,7 @@ use std::collections::VecDeque;
 use std::fmt::Debug;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
+use text::shorten;
 
 pub use crate::kit::routing::{LeaderSearch, next_node, random_actor_among, random_node};
 

@@ -30,16 +30,16 @@ mod sending;
 mod showing;
 mod slots;
 
-pub use crate::english::{
-    capitalized, join_as_prose_list, ordinal, plural_form, pluralize, quote_client_result,
-    with_indefinite_article,
-};
 pub use charts::points_with_index_as_x;
 pub use defaults::{LabSettings, NoFacts, NoMonitor, TickTimer};
 pub use experiment::Experiment;
 pub use faults::ToleratedFaults;
 pub use lists::{join_or_fallback, join_with};
 pub use measures::{IntervalTracker, Samples, percent};
+pub use text::english::{
+    capitalized, join_as_prose_list, ordinal, plural_form, pluralize, quote_client_result,
+    with_indefinite_article,
+};
 
 /// Settings that many labs share. To use one, name a field after it and give its default, as in `#[common(10ms)]`.
 pub mod common {

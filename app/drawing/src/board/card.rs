@@ -2,7 +2,7 @@
 
 use actions::icon::Icon;
 use actions::moves::{Card, Change, MoveButton, Request, Row, Status};
-use actions::text_format::{capitalize_first, format_count_with_noun};
+use actions::text_format::format_count_with_noun;
 use eframe::egui::{
     Align2, Atom, Button, Color32, CursorIcon, Id, Popup, Rect, Response, Role, Sense, Stroke, StrokeKind,
     Ui, Vec2, pos2, vec2,
@@ -18,6 +18,7 @@ use crate::icons;
 use crate::raster::is_export;
 use crate::theme::{self, FontWeight, Palette, TextSize, spacing};
 use crate::widgets::{self, marks};
+use sim::kit::capitalized;
 
 const DISC_RADIUS: f32 = 16.0;
 const LABEL_GAP: f32 = 10.0;
@@ -168,7 +169,7 @@ fn show_rows(ui: &Ui, card: &Card, area: Rect, change: Option<&Change>) {
 
         // The ID is shorter. It takes the label's case, so that the card's rows match.
         let id = row.id.replace('_', " ");
-        lay_out(&if row.label.starts_with(char::is_uppercase) { capitalize_first(&id) } else { id })
+        lay_out(&if row.label.starts_with(char::is_uppercase) { capitalized(&id) } else { id })
     };
     let size = if area.width() >= MIN_WIDTH_FOR_LARGE_VALUES { TextSize::Body } else { TextSize::Secondary };
     let labels: Vec<_> = card.rows.iter().map(label_of).collect();

@@ -1,6 +1,5 @@
 //! What the pointer and the keyboard do in a diagram.
 
-use actions::text_format::capitalize_first;
 use actions::{Action, Selection};
 use eframe::egui::{CursorIcon, EventFilter, Key, Modifiers, Response};
 use run::pictures::diagram::{Arrow, Point};
@@ -11,6 +10,7 @@ use super::geometry::{distance_to_path, point_on};
 use super::labels::roughly;
 use super::paint::Picture;
 use crate::theme;
+use sim::kit::capitalized;
 
 /// An item under the pointer, as an index into one of the diagram's lists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -146,7 +146,7 @@ impl Picture<'_> {
         let from = self.diagram.lanes[arrow.from].actor;
         let to = self.diagram.lanes[arrow.to].actor;
         let fate = if arrow.is_waiting { "waiting for a move" } else { arrow.fate.description() };
-        let mut text = format!("“{}” from {from} to {to}\n{}", arrow.label, capitalize_first(fate));
+        let mut text = format!("“{}” from {from} to {to}\n{}", arrow.label, capitalized(fate));
         if let Some(record) = self.playback.timeline().arrow(arrow.message)
             && arrow.fate == MessageOutcome::Delivered
         {

@@ -3,11 +3,11 @@
 use std::fmt::Write as _;
 
 use eframe::egui::{Color32, Pos2, Rect, Vec2, pos2};
-use run::format::export::escape_markup;
 
 use super::chart::{Chart, ChartLayout, DataSourceByCurve, Series, Y_AXIS_LABEL_WIDTH};
 use super::scale::AxisScale;
 use crate::theme::Palette;
+use text::escape::escape_markup;
 
 /// The height of one row of the legend, in SVG pixels.
 const LEGEND_LINE_HEIGHT: f32 = 18.0;

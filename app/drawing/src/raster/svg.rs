@@ -7,9 +7,9 @@ use std::fmt::Write as _;
 use eframe::egui::epaint::text::Glyph;
 use eframe::egui::epaint::{ClippedShape, ColorMode, Mesh, PathStroke, RectShape, TextShape, WHITE_UV};
 use eframe::egui::{Color32, FontId, Pos2, Rect, Shape, Stroke, StrokeKind, TextFormat, Vec2};
-use run::format::export::escape_markup;
 
 use crate::theme::{self, FontWeight, TextSize};
+use text::escape::escape_markup;
 
 /// What a screen reader says in place of the picture.
 pub struct TextAlternative {

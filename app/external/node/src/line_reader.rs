@@ -1,6 +1,7 @@
 //! Reads a program's output as length-limited lines, and parses them as messages.
 
 use std::io::{self, BufRead};
+use text::shorten;
 
 use serde_json::Value;
 

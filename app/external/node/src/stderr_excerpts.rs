@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use crate::report::{FinishedRun, OverallVerdict};
+use text::shorten;
 
 const MAX_NODES: usize = 3;
 const LINES_BEFORE_FAILURE: usize = 12;

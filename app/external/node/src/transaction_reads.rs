@@ -6,6 +6,7 @@ use check::read::{HistoryContents, ImportedHistory};
 
 use crate::findings::MisbehaviourFinding;
 use crate::report::{FinishedRun, OverallVerdict};
+use text::shorten;
 
 /// With fewer reads than this, all may find their keys empty by chance.
 const MIN_READS_FOR_WARNING: u64 = 20;

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
+use ::lessons::Assignment;
 use ::lessons::assignment::format::link;
 use ::lessons::library::project::{self, STAGES, Stage};
-use ::lessons::{Assignment, closest_match};
 use ::run::Run;
 use ::run::format::pasted_link;
 use console::program_folder::ASSIGNMENT_FILE;
@@ -12,6 +12,7 @@ use console::{CliError, truncate_for_error_message};
 use sim::ProgramSource;
 
 use crate::cli::teaching::handout;
+use text::spelling::closest_match;
 
 pub(crate) struct AssignmentSource {
     pub assignment: Assignment,

@@ -7,8 +7,7 @@ use ::lessons::check::{self, guessability, warnings};
 use ::lessons::format::link_encoding;
 use ::lessons::library::folder::CourseManifest;
 use ::lessons::{
-    Assignment, CourseFileKind, Lesson, LessonFileError, LessonHandle, LessonStep, closest_match,
-    unknown_word_message,
+    Assignment, CourseFileKind, Lesson, LessonFileError, LessonHandle, LessonStep, unknown_word_message,
 };
 use actions::WindowLayoutMode;
 use console::{CliError, Console, atomic_write, truncate_for_error_message};
@@ -23,6 +22,7 @@ use super::handout::{self, CopyRate, CourseFile};
 use crate::cli::runs::run_spec;
 use crate::cli::{EXIT_OK, EXIT_VIOLATION};
 use args::LessonCommand;
+use text::spelling::closest_match;
 
 /// Runs a `potholes lesson` subcommand and returns its exit code.
 pub(crate) fn run_lesson_command(command: &LessonCommand, out: &mut Console<'_>) -> Result<u8, CliError> {

@@ -4,6 +4,7 @@
 //! Anybody can send a link, and a link can carry a program, so the server opens links only in a child process.
 
 use std::sync::{Mutex, PoisonError};
+use text::escape::escape_markup;
 
 use server::{GeneratedResponse, PageRequest, ResponseGenerator, StaticFiles};
 
@@ -114,7 +115,7 @@ fn insert_preview_tags(
     let (_, tail) = rest.split_once(PREVIEW_TAGS_END_MARKER)?;
     let picture = format!("http://{host}/card.png?r={link}");
     let tag = |kind: &str, name: &str, text: &str| {
-        format!("<meta {kind}=\"{name}\" content=\"{}\">\n", ::run::format::export::escape_markup(text))
+        format!("<meta {kind}=\"{name}\" content=\"{}\">\n", escape_markup(text))
     };
     let mut tags = format!("{PREVIEWS_SUPPORTED_HTML_TAG}\n");
     for (name, text) in [

@@ -11,7 +11,7 @@ use std::sync::mpsc;
 use std::time::Duration;
 
 use ::lessons::CourseFileKind;
-use ::lessons::format::text_decoding::decode_program_file;
+use ::lessons::format::text_decoding::decode_text_file;
 use ::lessons::library::folder::{COURSE_FILE_NAME, is_sibling_markdown_name};
 use console::{CliError, Console};
 use drawing::widgets::qr::{self, QUIET_ZONE_MODULES};
@@ -183,7 +183,7 @@ fn students_copy_of_hosted_file(files: &StaticFiles, url_path: &str) -> Option<G
     // Some file systems ignore case and final dots.
     let is_markdown = |name: &&str| is_sibling_markdown_name(name.to_lowercase().trim_end_matches('.'));
     let name = url_path.strip_prefix('/').filter(is_markdown)?;
-    let text = decode_program_file(&files.read(name)?).ok()?;
+    let text = decode_text_file(&files.read(name)?).ok()?;
 
     // The error itself may quote the solution.
     let copy = CourseFileKind::detect(name, &text)?.students_text(name, &text);

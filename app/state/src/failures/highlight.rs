@@ -4,7 +4,6 @@
 
 use actions::Selection;
 use actions::causal_filter::{CausalFilter, CausalVisibility};
-use actions::text_format::capitalize_first;
 use run::Playback;
 use run::explain::causal_cone::CausalCone;
 use sim::names::NameKind;
@@ -13,6 +12,7 @@ use sim::view::{ActorView, ClusterView, StatePanelBody};
 use sim::{ActorId, EventId, RunPosition};
 
 use crate::State;
+use sim::kit::capitalized;
 
 /// How far back the narration searches the trace when one actor's point of view is shown, in reported facts such as "became
 /// leader". It looks for the latest significant fact in that actor's causal past.
@@ -186,7 +186,7 @@ fn last_known_actor_view(
         guess.role = Some(role);
         let version = playback.lab().about().version;
         if role.rank != RoleCategory::Client {
-            let title = capitalize_first(&playback.lab().names().title(NameKind::Role, role.label));
+            let title = capitalized(&playback.lab().names().title(NameKind::Role, role.label));
             guess.headline = match version {
                 "" => format!("{title}?"),
                 _ => format!("{title}, {version} {}?", role.version),

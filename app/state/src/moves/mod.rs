@@ -5,12 +5,12 @@ mod requests;
 mod table;
 
 use actions::moves::{Effects, Table};
-use actions::text_format::capitalize_first;
 use actions::{Action, Selection, SidePanelTab};
 use run::moves::{Board, Granularity, ModeCommand, Move, MoveKind, PlayedMove, Preview};
 use run::pictures::diagram::DiagramSpec;
 use run::pictures::scene::{BoardSpec, Figure, FigureContent, Scene};
 use sim::collections::ordered::{SortedMap, SortedSet};
+use sim::kit::capitalized;
 use sim::view::ActorStatus;
 use sim::{ActorId, Command, EventId, RunPosition};
 
@@ -282,7 +282,7 @@ impl State {
         self.moves.preview = self.effects_of(command, "This would be a violation");
         let outlook = self.playback.order_report().and_then(|report| report.outlook(command));
         if let Some(((_, effects), outlook)) = self.moves.preview.as_mut().zip(outlook) {
-            effects.summary = format!("{}. {}", capitalize_first(&outlook.to_string()), effects.summary);
+            effects.summary = format!("{}. {}", capitalized(&outlook.to_string()), effects.summary);
         }
         self.moves.preview.as_ref().map(|(_, effects)| effects.summary.clone()).unwrap_or_default()
     }

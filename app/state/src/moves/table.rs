@@ -9,6 +9,7 @@ use run::pictures::scene::BoardSpec;
 use sim::ActorId;
 use sim::trace::timeline_data::{OperationOutcome, RoleCategory, TimelineActorState};
 use sim::view::ActorStatus;
+use text::shorten;
 
 use super::requests::{self, Example};
 

@@ -3,7 +3,7 @@
 use super::core_course;
 
 use actions::command::{CommandCategory, MenuCommand};
-use actions::text_format::{capitalize_first, format_count_with_noun};
+use actions::text_format::format_count_with_noun;
 use actions::{Action, Selection};
 use lessons::Lesson;
 use sim::Lab;
@@ -11,6 +11,7 @@ use sim::Lab;
 use crate::State;
 use crate::storage::saved_state::SavedState;
 use crate::workbench::playback_speed::PlaybackDirection;
+use sim::kit::capitalized;
 
 /// The Labs page's problem topics, with the labs that show each. Every lab is listed exactly once.
 const LAB_IDS_BY_PROBLEM_TOPIC: &[(&str, &[&str])] = &[
@@ -65,7 +66,7 @@ pub fn learning_path_title(path: &str) -> String {
     LEARNING_PATH_TITLES
         .iter()
         .find(|(name, _)| *name == path)
-        .map_or_else(|| capitalize_first(path), |(_, title)| (*title).to_owned())
+        .map_or_else(|| capitalized(path), |(_, title)| (*title).to_owned())
 }
 
 /// A learning path: a sequence of lessons on one subject.

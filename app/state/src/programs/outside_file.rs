@@ -17,7 +17,7 @@ pub(super) fn decode(name: &str, bytes: &[u8]) -> Result<ProgramFile, String> {
             MAX_PROGRAM_BYTES / 1024
         ));
     }
-    let text = lessons::format::text_decoding::decode_program_file(bytes)
+    let text = lessons::format::text_decoding::decode_text_file(bytes)
         .map_err(|error| format!("{name}: {error}"))?;
     Ok(ProgramFile::new(name, &text))
 }

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 use std::error::Error;
+use std::io::Write;
 
 use lessons::Assignment;
 use lessons::format::text_decoding::decode_text_file;
-use rawzip::{CompressionMethod, ZipArchive, ZipSliceArchive, ZipSliceEntry, crc32};
+use rawzip::{CompressionMethod, ZipArchive, ZipArchiveWriter, ZipSliceArchive, ZipSliceEntry, crc32};
 use sim::lab::code::MAX_PROGRAM_BYTES;
 use sim::lab::code::files::{self, FileSpan, FilesError, ProgramFile};
 
@@ -16,29 +17,22 @@ const DAMAGED: &str = "the zip file is damaged or incomplete. Make it or downloa
 /// With the limit on each file's size, this bounds how much is unpacked.
 const MAX_FILES_IN_FOLDER: usize = 4 * files::MAX_FILES;
 
-/// The version that is needed to unpack (2.0), the flag for UTF-8 names, no compression, and midnight on 1 January 1980.
-const ENTRY_FORMAT: [u8; 10] = [20, 0, 0, 8, 0, 0, 0, 0, 0x21, 0];
-
-/// The files are small, so they are not compressed. The limits on a program keep every size and count within its field.
+/// The files are small, so they are not compressed.
 pub fn pack(files: &[FileSpan<'_>]) -> Vec<u8> {
-    let mut archive = Vec::new();
-    let mut directory = Vec::new();
-    let length = |bytes: &[u8]| (bytes.len() as u32).to_le_bytes();
+    run::on_demand::call(|| write_archive(files))
+        .expect("a program's files are within the limits of the format")
+}
+
+fn write_archive(files: &[FileSpan<'_>]) -> Result<Vec<u8>, rawzip::Error> {
+    let mut archive = ZipArchiveWriter::new(Vec::new());
     for file in files {
-        let name = file.name.as_bytes();
-        let text = file.text.as_bytes();
-        let crc = crc32(text).to_le_bytes();
-        let size = length(text);
-
-        let entry = [&ENTRY_FORMAT[..], &crc, &size, &size, &length(name)[..2], &[0; 2]].concat();
-        directory.extend([&b"PK\x01\x02\x14\0"[..], &entry, &[0; 10], &length(&archive), name].concat());
-        archive.extend([&b"PK\x03\x04"[..], &entry, name, text].concat());
+        let (mut entry, config) = archive.new_file(file.name).start()?;
+        let mut contents = config.wrap(&mut entry);
+        contents.write_all(file.text.as_bytes())?;
+        let (_, descriptor) = contents.finish()?;
+        entry.finish(descriptor)?;
     }
-
-    let count = (files.len() as u16).to_le_bytes();
-    let end = [&b"PK\x05\x06\0\0\0\0"[..], &count, &count, &length(&directory), &length(&archive), &[0; 2]]
-        .concat();
-    [archive, directory, end].concat()
+    archive.finish()
 }
 
 pub fn is_zip_file(name: &str) -> bool {
@@ -315,19 +309,5 @@ mod tests {
             let error = ZippedProgram::read(&archive, None).err().unwrap();
             assert!(error.contains(reason), "{reason}: {error}");
         }
-    }
-
-    #[test]
-    fn an_archive_has_the_bytes_that_python_writes() {
-        let archive = pack(&files::spans("# ==> é.py <==\nx = 1\n\n# ==> ü.py <==\n"));
-        let hex: Vec<String> = archive.iter().map(|byte| format!("{byte:02x}")).collect();
-        assert_eq!(
-            hex.concat(),
-            "504b0304140000080000000021003b89f68b060000000600000005000000c3a92e707978203d20310a504b0304\
-             1400000800000000210000000000000000000000000005000000c3bc2e7079504b010214001400000800000000\
-             21003b89f68b0600000006000000050000000000000000000000000000000000c3a92e7079504b010214001400\
-             0008000000002100000000000000000000000000050000000000000000000000000029000000c3bc2e7079504b\
-             05060000000002000200660000004c0000000000"
-        );
     }
 }

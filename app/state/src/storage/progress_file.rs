@@ -259,8 +259,6 @@ mod tests {
         ] {
             assert_refused("renamed.txt", text.as_bytes(), cause);
         }
-        let windows_1252 = Vec::from_iter(file.bytes().map(|byte| if byte == b'#' { 0xe9 } else { byte }));
-        assert_refused("renamed.txt", &windows_1252, "not UTF-8");
         assert_refused("Copy of potholes-progress (1).json", b"", "is empty");
         assert_refused(FILE_NAME, br#"{"potholes":"other","version":1}"#, "not a progress file");
     }

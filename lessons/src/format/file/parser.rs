@@ -16,11 +16,12 @@ use crate::format::header::{
 };
 use crate::format::notes::Note;
 use crate::format::prose::Paragraph;
-use crate::format::suggestions::{closest_match, suggestion};
+use crate::format::suggestions::suggestion;
 use crate::scene::{Passage, WrittenMark, parse_marked_paragraph, resembles_figure, split_choice_and_target};
 use crate::task::{TASK_KEYS, resembles_controls};
 use sim::Span;
 use sim::collections::ordered::SortedSet;
+use text::spelling::closest_match;
 
 const LESSON_HEADER_KEYS: &[&str] = &["title", "path", "lab", "needs", "mistake", "source", "say", "next"];
 /// The instructions of a step, in their required order.

@@ -9,7 +9,7 @@ use super::forced_orders::{ForcedOrder, split_off_forced_orders};
 use super::headline::headline;
 use super::history::{KeyDataType, MicroOp, ReadResult, TransactionHistory};
 use crate::english::{
-    capitalized, describe_part_of_total, format_key_value, format_value_or_nil, join_with_and,
+    capitalized, describe_part_of_total, format_key_value, format_value_or_nil, join_as_prose_list,
 };
 use crate::explanation::{ProofOperation, ViolationExplanation};
 use crate::history::Outcome;
@@ -169,7 +169,7 @@ impl AnomalyNarrator<'_> {
                 let names: Vec<String> = transactions.iter().map(|txn| self.transaction_name(*txn)).collect();
                 self.push_sentence(format!(
                     "Every possible order of the conflicting writes by {} leads to a dependency cycle.",
-                    join_with_and(&names)
+                    join_as_prose_list(&names)
                 ));
             }
             AnomalyProof::Versions { versions, transactions } => {

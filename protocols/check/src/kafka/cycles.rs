@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{KafkaChecker, MessageObservation, SendOrPollOperation};
-use crate::english::{capitalized, join_with_and};
+use crate::english::{capitalized, join_as_prose_list};
 use crate::isolation::{
     Anomaly, AnomalyProof, CycleShape, DependencyReason, EventPositionAndTimestamp, HistoryFormatAssumptions,
     IsolationCheck, KeyDataType, MicroOpInput as Mop, Model, RequestedModels, TransactionHistoryBuilder,
@@ -82,7 +82,7 @@ impl KafkaChecker<'_> {
                 op_indexes.iter().map(|op_index| judge.client_name(*op_index)).collect();
             names.sort();
             names.dedup();
-            format!("the operations of {} form a dependency cycle.", join_with_and(&names))
+            format!("the operations of {} form a dependency cycle.", join_as_prose_list(&names))
         });
         if let Some(case) =
             self.report.anomalies.last_mut().filter(|case| case.violated_guarantee == G::NoG1c)

@@ -19,6 +19,7 @@ use crate::history::{Operation, Outcome};
 use crate::read::error::{ReadError, ReadErrorCause};
 use crate::read::origin::OperationFileMetadata;
 use crate::value::{Value, as_pair};
+use text::shorten;
 
 /// A message in a log, with its offset if known.
 #[derive(Clone, Debug, PartialEq)]

@@ -73,7 +73,7 @@ pub enum ReadErrorCause {
     #[error("{what}; {instead}")]
     Refused { what: &'static str, instead: &'static str },
     /// The file is binary.
-    #[error("this is a binary file, but a history must be text")]
+    #[error("this is a binary file, but a history must be text. If it is text, save it with UTF-8 encoding")]
     BinaryFile,
     /// The file is not valid UTF-8.
     #[error("invalid UTF-8; a history must be UTF-8 text")]

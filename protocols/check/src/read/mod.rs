@@ -64,7 +64,6 @@ mod time_limits;
 mod transaction_text;
 mod transactions;
 mod unicode_spaces;
-mod utf16;
 mod value_arena;
 mod values;
 

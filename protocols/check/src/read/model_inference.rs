@@ -24,6 +24,7 @@ use crate::kafka;
 use crate::names::DataModelName;
 use crate::value::{Value, as_pair};
 use crate::versioned;
+use text::shorten;
 
 use super::error::{ReadError, ReadErrorCause};
 use super::origin::OperationFileMetadata;

@@ -6,6 +6,7 @@
 use smallvec::SmallVec;
 
 use crate::history::Outcome;
+use text::shorten;
 
 use super::error::{ReadError, ReadErrorCause};
 use super::value_arena::{ParsedValueKind, ParsedValueRef};

@@ -18,6 +18,7 @@ use smallvec::SmallVec;
 use crate::history::{Operation, Outcome};
 use crate::value::{Value, Values};
 use crate::versioned;
+use text::shorten;
 
 use super::error::{ReadError, ReadErrorCause};
 use super::format::Format;

@@ -3,10 +3,11 @@
 //! A [`ByteSource`] holds one block of the file at a time. Its methods return bytes rather than `Result`s, which keeps
 //! the parsing loops simple. An I/O error looks like the end of the file, and [`ByteSource::take_io_error`] reports it.
 
+use encoding_rs_io::DecodeReaderBytesBuilder;
 use std::io::{self, Read};
 
 use super::error::{ReadError, ReadErrorCause};
-use super::{MAX_LINE_BYTES, unicode_spaces, utf16};
+use super::{MAX_LINE_BYTES, unicode_spaces};
 
 /// The size of the read buffer, in bytes. A file's format is detected from the first bufferful.
 const READ_BUFFER_BYTES: usize = 1 << 16;
@@ -36,14 +37,10 @@ pub(crate) struct ByteSource<'a> {
 }
 
 impl<'a> ByteSource<'a> {
-    /// Reads the first block of `input`, skipping any byte order mark.
+    /// Reads the first block of `input`, without any byte order mark. UTF-16, which Windows shells write, becomes UTF-8.
     pub(crate) fn new(input: &'a mut dyn Read) -> Self {
-        let mut source = Self::with_buffer_size(utf16::transcode_to_utf8(input), READ_BUFFER_BYTES);
-        if source.unread_bytes().starts_with(b"\xef\xbb\xbf") {
-            source.cursor = 3;
-            source.line_start_offset = 3;
-        }
-        source
+        let decoded = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(input);
+        Self::with_buffer_size(Box::new(decoded), READ_BUFFER_BYTES)
     }
 
     /// Creates a source for a short text in memory.

@@ -11,6 +11,7 @@ use super::error::{ReadError, ReadErrorCause};
 use super::source::{ByteSource, LineColumn};
 use super::value_arena::{ParsedValueArena, ParsedValueKind};
 use super::{MAX_NESTING_DEPTH, MAX_TOKEN_BYTES, MAX_VALUES_PER_EVENT, unicode_spaces};
+use text::shorten;
 
 /// The syntax to parse.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

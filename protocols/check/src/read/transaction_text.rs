@@ -8,6 +8,7 @@ use std::sync::Arc;
 use crate::history::Outcome;
 use crate::isolation::{HistoryFormatAssumptions, InitialValue, KeyDataType, MicroOpInput, TransactionInput};
 use crate::value::Value;
+use text::shorten;
 
 use super::HistoryReadOptions;
 use super::error::{ReadError, ReadErrorCause};

@@ -14,6 +14,7 @@ use crate::isolation::{
     TransactionHistory as History, TransactionHistoryBuilder, TransactionHistoryError, TransactionInput,
 };
 use crate::value::Value;
+use text::shorten;
 
 use super::MAX_OPERATIONS;
 use super::error::{ReadError, ReadErrorCause};

@@ -4,6 +4,8 @@
 //! parsing does not allocate per event. A [`ParsedValueRef`] is one value in it. EDN and JSON are stored the same way, so later
 //! stages handle both alike.
 
+use text::shorten;
+
 /// The syntactic type of a parsed EDN or JSON value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ParsedValueKind {

@@ -16,6 +16,7 @@ pub(crate) mod sweep;
 use crate::history::{History, Operation, Outcome};
 use crate::models::ModelError;
 use crate::value::Value;
+use text::shorten;
 
 pub(crate) const GET: &str = "versioned-get";
 pub(crate) const PUT: &str = "versioned-put";

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use serde_json::{Map, Value};
 
 use crate::WorkloadRequest;
+use text::shorten;
 
 /// The kinds of anomaly that a response in the `kafka` workload can reveal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -56,6 +56,7 @@ mod wording;
 
 use std::fmt;
 use std::str::FromStr;
+use text::shorten;
 
 use serde::{Serialize, Serializer};
 

@@ -6,6 +6,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::{RequestOutcome, Workload};
+use text::shorten;
 
 /// The maximum number of arguments in a request that the user types.
 const MAX_USER_REQUEST_ARGUMENTS: u16 = 200;

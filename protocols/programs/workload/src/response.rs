@@ -7,6 +7,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::{Workload, WorkloadRequest};
+use text::shorten;
 
 /// The outcome of a request.
 #[derive(Clone, Debug, PartialEq, Serialize)]

@@ -9,6 +9,7 @@
 //! | `lin-tso` | unique, increasing timestamps from 0 |
 
 use std::collections::{BTreeMap, BTreeSet};
+use text::shorten;
 
 use rand::{Rng, RngExt};
 use serde::Serialize;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::str::FromStr;
+use text::shorten;
 
 use serde_json::{Map, Value, json};
 

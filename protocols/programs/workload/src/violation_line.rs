@@ -1,5 +1,7 @@
 //! The line `violation NAME: text`, with which a program reports a broken guarantee on standard error.
 
+use text::shorten;
+
 /// The length at which a guarantee's name is cut, in characters.
 const MAX_NAME_CHARS: usize = 60;
 

@@ -7,6 +7,7 @@ use sim::environment::random::mix_u64;
 use sim::lab::compare::FieldComparison;
 use sim::lab::search_support::{FieldSketch, SKETCHED_ITEMS, StateSketch};
 use sim::trace::digest::hash_of;
+use text::shorten;
 
 const MAX_FIELDS: usize = 24;
 /// How many entries of a nested map or list count, from its end.

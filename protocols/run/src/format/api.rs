@@ -13,6 +13,7 @@ use sim::lab::code::ProgramSource;
 use sim::lab::parameter::{Parameter, ParameterKind};
 use sim::lab::{FaultClass, Lab, LabList};
 use sim::names::{DisplayNames, Name, NameKind};
+use text::shorten;
 
 /// The maximum number of events that one call to [`run_json_request`] simulates, because the call blocks the web page until it
 /// returns.

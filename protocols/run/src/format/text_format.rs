@@ -28,6 +28,7 @@ use sim::lab::code::{self, ProgramSource};
 use sim::lab::parameter::{ParameterError, Parameters};
 use sim::lab::{Lab, LabList};
 use sim::time::{ParseSpanError, RunPosition, Time};
+use text::shorten;
 
 /// The version of the text format.
 pub const FORMAT_VERSION: u32 = 1;

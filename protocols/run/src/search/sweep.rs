@@ -18,6 +18,7 @@ use sim::time::{RunPosition, Time};
 use sim::trace::{EventRecord, Trace, TraceRecorder};
 use std::fmt;
 use std::str::FromStr;
+use text::escape::shell_word;
 
 /// A half-open range of seeds: `A..B`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -224,7 +225,7 @@ pub fn replay_command_line(run: &Run) -> String {
     } else if let Some(code) = run.parameters.code() {
         // A program without a file can be passed only in a link.
         let Some(file) = code.file_name() else { return replay_link() };
-        line.push_str(&format!(" --code {}", shell_quote(file)));
+        line.push_str(&format!(" --code {}", shell_word(file)));
     }
     if run.chaos != sim::command::chaos::ChaosLevel::None {
         line.push_str(&format!(" --chaos {}", run.chaos));
@@ -232,7 +233,7 @@ pub fn replay_command_line(run: &Run) -> String {
     for timed in crate::run::enabled_commands(&run.commands) {
         line.push_str(&format!(
             " --at {}",
-            shell_quote(&format!("{} {}", timed.at, names.format_with_aliases(&timed.command)))
+            shell_word(&format!("{} {}", timed.at, names.format_with_aliases(&timed.command)))
         ));
     }
     line
@@ -254,20 +255,9 @@ fn external_program_cli_flags(run: &Run, program: &sim::ProgramSource) -> String
         text.push_str(" --bin PROGRAM");
     }
     for word in program.command_line_options() {
-        let is_plain =
-            !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric() || "-_./=".contains(c));
-        text.push_str(&format!(" {}", if is_plain { word.clone() } else { shell_quote(word) }));
+        text.push_str(&format!(" {}", shell_word(word)));
     }
     text
-}
-
-/// Quotes an argument for the shell.
-fn shell_quote(text: &str) -> String {
-    if text.contains(['"', '$', '`', '\\', '!', '\'']) {
-        format!("'{}'", text.replace('\'', r"'\''"))
-    } else {
-        format!("\"{text}\"")
-    }
 }
 
 /// The first difference between two executions of the same seed.

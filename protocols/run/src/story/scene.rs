@@ -10,6 +10,7 @@ use sim::ids::{ActorId, EventId, MessageId};
 use sim::names::NameKind;
 use sim::trace::EventKind;
 use sim::trace::timeline_data::OperationRecord;
+use text::shorten;
 
 /// Each step needs a letter of its own.
 const MAX_MARKS: usize = 26;

@@ -5,12 +5,12 @@ use super::{
     MessageSelector,
 };
 use crate::command::moves::split_timer;
-use crate::english::{join_as_prose_list, ordinal, pluralize};
 use crate::environment::groups::GroupPart;
 use crate::ids::ActorId;
 use crate::names::{DisplayNames, NameKind};
 use crate::time::Span;
 use std::sync::Arc;
+use text::english::{join_as_prose_list, ordinal, pluralize};
 
 /// Describes a command as a sentence in the present tense, without a full stop, such as "n1 crashes". Lab-specific settings,
 /// messages and commands appear by ID; use [`DisplayNames::describe_command`] to show their titles instead.

@@ -3,7 +3,8 @@
 use super::limits::MAX_COMMAND_BYTES;
 use crate::ids::ActorId;
 use crate::lab::parameter::ParameterError;
-use crate::spelling::did_you_mean_suffix;
+use text::shorten;
+use text::spelling::did_you_mean_suffix;
 
 /// A command that cannot be parsed, or that is invalid in this lab.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -12,8 +12,8 @@ use super::{
     LinkQualityOverrides, LinkSelector, MessageSelector, TimedCommand,
 };
 use crate::command::moves::{self, ModeCommand};
-use crate::spelling::closest_spelling;
 use crate::time::RunPosition;
+use text::spelling::closest_match;
 
 /// Parses one command.
 ///
@@ -297,10 +297,8 @@ fn parse_set_command(rest: &str) -> Result<Command, CommandError> {
 /// Parses a lab-specific command of the form `NAME TARGET ARGS...`, such as `put c1 x=1`. `rest` is the text after the name.
 fn parse_lab_command(name: &str, rest: &str) -> Result<Command, CommandError> {
     let suggestion = || {
-        closest_spelling(
-            name,
-            super::kernel_command_display_names().chain(KERNEL_COMMAND_IDS.iter().copied()),
-        )
+        closest_match(name, super::kernel_command_display_names().chain(KERNEL_COMMAND_IDS.iter().copied()))
+            .map(str::to_owned)
     };
     if !is_valid_name(name) {
         return Err(CommandError::Unknown { word: excerpt(name), near: suggestion() });

@@ -11,8 +11,8 @@ use crate::lab::info::{ActorCounts, CommandSpec};
 use crate::lab::parameter::{ParameterError, Parameters};
 use crate::names::{DisplayNames, NameKind};
 use crate::protocol::{Protocol, Timer};
-use crate::spelling::closest_spelling;
 use std::sync::Arc;
+use text::spelling::closest_match;
 
 /// Validates a command against a lab with these parameters.
 ///
@@ -134,7 +134,7 @@ impl CommandValidator<'_> {
             _ => "role",
         };
         let words: Vec<&str> = ids.iter().map(|id| self.display_names.alias_or_id(kind, id)).collect();
-        let near = closest_spelling(name, words.iter().chain(ids).copied());
+        let near = closest_match(name, words.iter().chain(ids).copied()).map(str::to_owned);
         Err(CommandError::NoSuch { what, name: excerpt(name), known: describe_what_lab_offers(&words), near })
     }
 
@@ -210,7 +210,8 @@ impl CommandValidator<'_> {
         } else {
             format!("the program's timers are {}", literal_timer_names.join(", "))
         };
-        let near = closest_spelling(name, literal_timer_names.iter().chain(self.timer_ids).copied());
+        let near =
+            closest_match(name, literal_timer_names.iter().chain(self.timer_ids).copied()).map(str::to_owned);
         Err(CommandError::NoSuch { what: "timer", name: excerpt(name), known, near })
     }
 
@@ -240,7 +241,8 @@ impl CommandValidator<'_> {
     fn check_group_selector(&self, group: &str, part: &str) -> Result<(), CommandError> {
         let parts = GroupPart::WORDS.map(|(word, _)| word);
         if !parts.contains(&part) {
-            let (known, near) = (format!("a group has {}", parts.join(", ")), closest_spelling(part, parts));
+            let (known, near) =
+                (format!("a group has {}", parts.join(", ")), closest_match(part, parts).map(str::to_owned));
             return Err(CommandError::NoSuch { what: "role", name: excerpt(part), known, near });
         }
         let groups = (self.groups)(self.parameters);
@@ -249,8 +251,10 @@ impl CommandValidator<'_> {
             return Ok(());
         }
         let names: Vec<&str> = groups.iter().map(|it| &*it.name).collect();
-        let (known, near) =
-            (describe_what_lab_offers(&names), closest_spelling(group, names.iter().copied()));
+        let (known, near) = (
+            describe_what_lab_offers(&names),
+            closest_match(group, names.iter().copied()).map(str::to_owned),
+        );
         Err(CommandError::NoSuch { what: "group", name: excerpt(group), known, near })
     }
 
@@ -286,7 +290,8 @@ impl CommandValidator<'_> {
             Some([]) => "there are no sites yet; “site east n1 n2” creates one".to_owned(),
             Some(sites) => describe_what_lab_offers(sites),
         };
-        let near = closest_spelling(name, self.site_names.unwrap_or_default().iter().copied());
+        let near =
+            closest_match(name, self.site_names.unwrap_or_default().iter().copied()).map(str::to_owned);
         Err(CommandError::NoSite { name: excerpt(name), known, near })
     }
 
@@ -355,7 +360,8 @@ impl CommandValidator<'_> {
                 .map(|known| self.display_names.alias_or_id(NameKind::LabCommand, known.name));
             let args: Vec<&str> =
                 own.chain(super::kernel_command_display_names().map(|word| -> &str { word })).collect();
-            let near = closest_spelling(verb, args.iter().chain(super::KERNEL_COMMAND_IDS).copied());
+            let near =
+                closest_match(verb, args.iter().chain(super::KERNEL_COMMAND_IDS).copied()).map(str::to_owned);
             let known = describe_what_lab_offers(&args);
             return Err(CommandError::NoSuch { what: "command", name: excerpt(verb), known, near });
         };

@@ -5,9 +5,9 @@ use super::limits::{MAX_ACTORS_PER_COMMAND, MAX_COUNT_ARGUMENT, MAX_PARTITION_GR
 use super::{ActorSelector, CommandError, KERNEL_COMMAND_IDS};
 use crate::environment::clock::MAX_DRIFT_PPB;
 use crate::ids::ActorId;
-use crate::spelling::closest_spelling;
 use crate::time::Span;
 use std::sync::Arc;
+use text::spelling::closest_match;
 
 /// The tokens that end a list of actors.
 const ACTOR_LIST_TERMINATORS: [&str; 4] = ["|", "→", "for", "to"];
@@ -288,7 +288,9 @@ impl<'a> WordCursor<'a> {
                 Ok(known)
             }
             None => {
-                let near = self.peek().and_then(|word| closest_spelling(word, words.iter().copied()));
+                let near = self
+                    .peek()
+                    .and_then(|word| closest_match(word, words.iter().copied()).map(str::to_owned));
                 Err(self.error_with_suggestion(expected, near))
             }
         }

@@ -3,11 +3,11 @@
 
 use crate::lab::code::ProgramSource;
 use crate::names::{self, DisplayNames};
-use crate::spelling::{closest_spelling, did_you_mean_suffix};
 use crate::time::Span;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::sync::Arc;
+use text::spelling::{closest_match, did_you_mean_suffix};
 
 /// A parameter's type and valid range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -316,7 +316,7 @@ impl Parameters {
             let words = ids.clone().map(|id| self.names.alias_or_id(names::NameKind::Setting, id));
             ParameterError::Unknown {
                 id: id.chars().take(40).collect(),
-                near: closest_spelling(id, words.clone().chain(ids)),
+                near: closest_match(id, words.clone().chain(ids)).map(str::to_owned),
                 known: words.collect::<Vec<_>>().join(", "),
             }
         })

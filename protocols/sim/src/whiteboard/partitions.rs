@@ -2,10 +2,10 @@
 
 use super::{ClickAction, DiagramItem, ItemStyle, Swimlanes, TraceSoFar};
 use crate::command::{ActorSelector, Command};
-use crate::english::join_as_prose_list;
 use crate::ids::ActorId;
 use crate::time::Time;
 use crate::trace::timeline_data::{ExecutedCommand, MessageArrow, MessageOutcome};
+use text::english::join_as_prose_list;
 
 impl TraceSoFar<'_> {
     /// Adds a bar to each node's lane for every period in which a partition blocked its messages to or from other nodes. A bar

@@ -114,7 +114,7 @@ fn default_actor_headline(view: &ActorView, kernel: &Kernel, names: DisplayNames
         (ActorStatus::Down, _) => "Down".to_owned(),
         (ActorStatus::NotStarted, _) if kernel.now().0 == 0 => "Not started yet".to_owned(),
         (ActorStatus::NotStarted, _) => "Spare node, not started".to_owned(),
-        (_, Some(role)) => crate::english::capitalized(&names.title(NameKind::Role, role.label)),
+        (_, Some(role)) => text::english::capitalized(&names.title(NameKind::Role, role.label)),
         (_, None) => "Running".to_owned(),
     }
 }
@@ -512,7 +512,7 @@ fn describe_command_effect(
                     n => {
                         format!(
                             "{node} crashes and may lose {}",
-                            crate::english::pluralize(n.into(), "unsynced write")
+                            text::english::pluralize(n.into(), "unsynced write")
                         )
                     }
                 }

@@ -1,7 +1,7 @@
 //! A WebDriver session: JSON commands over HTTP to a driver on localhost, which controls the browser.
 
 use std::cell::RefCell;
-use std::io::{self, BufRead, BufReader, Read, Write};
+use std::io;
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::process::{Child, Command, Stdio};
 use std::thread;
@@ -173,27 +173,20 @@ impl Drop for Session {
 
 /// Sends one HTTP request to localhost, and returns the JSON body of the response.
 fn exchange(port: u16, method: &str, path: &str, body: &str) -> io::Result<Value> {
-    let mut stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port))?;
-    stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
-    let request = format!(
-        "{method} {path} HTTP/1.1\r\nHost: 127.0.0.1:{port}\r\nContent-Type: application/json\r\n\
-         Content-Length: {}\r\nConnection: close\r\n\r\n{body}",
-        body.len()
-    );
-    stream.write_all(request.as_bytes())?;
-    let mut response = BufReader::new(stream);
-    // chromedriver keeps the connection open, so only this header marks the end of the body.
-    let mut length = 0;
-    for line in response.by_ref().lines() {
-        let line = line?.to_ascii_lowercase();
-        if line.is_empty() {
-            break;
-        }
-        if let Some(number) = line.strip_prefix("content-length:") {
-            length = number.trim().parse().map_err(io::Error::other)?;
-        }
-    }
-    Ok(serde_json::from_reader(response.take(length))?)
+    // A driver explains an error in the body of its response.
+    let config = ureq::Agent::config_builder()
+        .http_status_as_error(false)
+        .proxy(None)
+        .timeout_global(Some(RESPONSE_TIMEOUT));
+    let request = ureq::http::Request::builder()
+        .method(method)
+        .uri(format!("http://127.0.0.1:{port}{path}"))
+        .header("Content-Type", "application/json")
+        .body(body)
+        .map_err(io::Error::other)?;
+
+    let response = config.build().new_agent().run(request).map_err(ureq::Error::into_io)?;
+    Ok(serde_json::from_reader(io::BufReader::new(response.into_body().into_reader()))?)
 }
 
 /// WebDriver's character for a key's name in JavaScript. A printable key stands for itself, and the driver rejects any other name.

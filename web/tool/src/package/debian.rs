@@ -7,7 +7,7 @@ use md5::{Digest, Md5};
 
 use super::executable::LinuxRequirements;
 use super::tree::{FileTree, gzip};
-use super::{PACKAGE_VERSION, archive, to_hex};
+use super::{PACKAGE_VERSION, archive};
 use crate::error::{Error, Result};
 
 /// The X11, Wayland, OpenGL and font libraries that the GUI loads at runtime, which the linker therefore does not list. They are
@@ -53,7 +53,8 @@ pub fn build_deb(
 ) -> Result<Vec<u8>> {
     let mut about = FileTree::default();
     about.add("control", format_debian_control_file(tree, program, maintainer).into_bytes());
-    let sums = tree.files().map(|(path, file)| format!("{}  {path}\n", to_hex(&Md5::digest(&file.bytes))));
+    let sums =
+        tree.files().map(|(path, file)| format!("{}  {path}\n", hex::encode(Md5::digest(&file.bytes))));
     about.add("md5sums", sums.collect::<String>().into_bytes());
     let parts = [
         ("debian-binary", b"2.0\n".to_vec()),

@@ -117,7 +117,7 @@ pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Re
     let mut sums = String::new();
     for (name, bytes) in &packages {
         write_file(&folder.join(name), bytes)?;
-        sums.push_str(&format!("{}  {name}\n", to_hex(&Sha256::digest(bytes))));
+        sums.push_str(&format!("{}  {name}\n", hex::encode(Sha256::digest(bytes))));
         println!("{:>11} bytes  {}", bytes.len(), folder.join(name).display());
     }
     write_file(&folder.join("SHA256SUMS"), sums.as_bytes())
@@ -125,10 +125,6 @@ pub fn build_packages(workspace: &Workspace, arguments: &PackageArguments) -> Re
 
 fn write_file(path: &Path, bytes: &[u8]) -> Result<()> {
     fs::write(path, bytes).map_err(Error::for_file_operation("writing", path))
-}
-
-fn to_hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// Collects the web app's Brotli files. The built-in server derives the other encodings from them.

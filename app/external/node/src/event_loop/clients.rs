@@ -11,6 +11,7 @@ use super::{EventLoop, RunPhase, ScheduledAction, truncated_body};
 use crate::config::RunConfig;
 use crate::history_recorder::ClientIdentity;
 use crate::network::ParticipantIndex;
+use text::shorten;
 
 /// How far the clients may fall behind the request schedule and still catch up, in nanoseconds. If they fall further behind, the
 /// schedule is shifted later to avoid a burst of requests.

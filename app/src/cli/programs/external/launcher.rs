@@ -5,6 +5,7 @@ use std::fmt::Display;
 use std::io::Write;
 use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
+use text::shorten;
 
 use supervisor::{ClockReadings, LaunchConfig, StepOutput};
 use yours::external::{Launcher, Process, ProcessInput, ProcessOutput};

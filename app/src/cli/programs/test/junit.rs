@@ -2,10 +2,10 @@
 
 use std::path::Path;
 use std::time::Duration;
+use text::escape::escape_markup;
 
 use ::lessons::assignment::format::scheme::format_points;
 use ::lessons::assignment::judge::test_result::TestOutcome;
-use ::run::format::export::escape_markup;
 use console::{CliError, atomic_write, escape_control_chars};
 
 use super::{Finished, Session};

@@ -10,6 +10,7 @@ use console::Table;
 use sim::kit::{join_as_prose_list, pluralize};
 
 use crate::cli::wording;
+use text::shorten;
 
 /// The maximum number of operations printed for a counterexample. The same limit applies separately to its lines of reasoning.
 const MAX_PRINTED_COUNTEREXAMPLE_ENTRIES: usize = 16;

@@ -14,6 +14,7 @@ use sim::names::{DisplayNames, NameKind};
 use sim::{Lab, Span, Time};
 
 use crate::cli::wording::{self};
+use text::shorten;
 
 /// The maximum number of rows in the report's "Last response to each client" table.
 const MAX_LISTED_CLIENTS: usize = 6;

@@ -1,6 +1,6 @@
 //! The language references: `web/manual/python.md` and `web/manual/rhai.md`.
-//!
-//! The files use a subset of Markdown: headings, paragraphs, lists, code blocks and tables, with inline code, bold text and links.
+
+mod markdown;
 
 use actions::command::MenuCommand;
 use actions::icon::Icon;
@@ -13,6 +13,7 @@ use sim::lab::code::Language;
 use state::downloads::{DownloadableText, text_file};
 
 use crate::panels::loading;
+use markdown::{Block, Span, plain_text};
 
 const PYTHON_REFERENCE: DownloadableText = text_file!("reference/python.txt");
 const RHAI_REFERENCE: DownloadableText = text_file!("reference/rhai.txt");
@@ -23,20 +24,11 @@ const COMPARISON_TABLE_LANGUAGES: [&str; 2] = ["Python", "JavaScript"];
 const MIN_WIDTH_FOR_FULL_COMPARISON: f32 = 680.0;
 const MAX_PAGE_WIDTH: f32 = 900.0;
 
-#[derive(Debug, PartialEq)]
-enum MarkdownBlock {
-    Heading(String),
-    Paragraph(String),
-    Code(String),
-    /// Rows of cells. The first row is the header.
-    Table(Vec<Vec<String>>),
-}
-
 /// The state of the reference page for the languages in which learners write node programs.
 #[derive(Default)]
 pub(crate) struct LanguageReferencePage {
     shows_rhai: bool,
-    blocks: Vec<MarkdownBlock>,
+    blocks: Vec<Block>,
     /// The language to compare with Rhai when the page is too narrow to show both, as an index into
     /// [`COMPARISON_TABLE_LANGUAGES`].
     compared_language_index: usize,
@@ -77,7 +69,7 @@ impl LanguageReferencePage {
             (Language::Python, PYTHON_REFERENCE)
         };
         if self.blocks.is_empty() {
-            self.blocks = parse_markdown(reference.text());
+            self.blocks = run::on_demand::call(|| markdown::parse(reference.text()));
         }
         let is_narrow = self.shows_rhai && ui.available_width() < MIN_WIDTH_FOR_FULL_COMPARISON;
         if is_narrow {
@@ -112,7 +104,7 @@ impl LanguageReferencePage {
                 ui.set_max_width(2.0 * MAX_PAGE_WIDTH);
                 ui.spacing_mut().item_spacing.x = spacing::WIDE_GAP;
                 for (index, block) in self.blocks.iter().enumerate() {
-                    if matches!(block, MarkdownBlock::Heading(title) if widgets::text_link(ui, title).clicked()) {
+                    if matches!(block, Block::Heading(title) if widgets::text_link(ui, title).clicked()) {
                         target = Some(index);
                     }
                 }
@@ -124,17 +116,17 @@ impl LanguageReferencePage {
 
 /// Shows one Markdown block of a reference, such as a paragraph or a table. `hidden_column` is the header of a
 /// table column to leave out.
-fn show_block(ui: &mut Ui, block: &MarkdownBlock, language: Language, hidden_column: Option<&str>) {
+fn show_block(ui: &mut Ui, block: &Block, language: Language, hidden_column: Option<&str>) {
     let palette = theme::palette(ui);
     match block {
-        MarkdownBlock::Heading(title) => {
+        Block::Heading(title) => {
             ui.add_space(spacing::STANDARD_GAP);
             ui.label(theme::subtitle_text(title));
         }
-        MarkdownBlock::Paragraph(text) => {
-            ui.label(format_inline_markdown(ui, text, FontWeight::Regular));
+        Block::Paragraph(spans) => {
+            ui.label(lay_out(ui, spans, FontWeight::Regular));
         }
-        MarkdownBlock::Code(code) => {
+        Block::Code(code) => {
             let frame = Frame::new().fill(palette.canvas).stroke(theme::divider_stroke(ui));
             frame.corner_radius(spacing::CONTROL_CORNER_RADIUS).inner_margin(spacing::STANDARD_GAP).show(
                 ui,
@@ -144,16 +136,16 @@ fn show_block(ui: &mut Ui, block: &MarkdownBlock, language: Language, hidden_col
                 },
             );
         }
-        MarkdownBlock::Table(rows) => {
+        Block::Table(rows) => {
             let Some(header) = rows.first() else { return };
-            let columns: Vec<usize> =
-                (0..header.len()).filter(|column| Some(&*header[*column]) != hidden_column).collect();
+            let columns: Vec<usize> = (0..header.len())
+                .filter(|column| Some(&*plain_text(&header[*column])) != hidden_column)
+                .collect();
             for (index, row) in rows.iter().enumerate() {
                 let weight = if index == 0 { FontWeight::Semibold } else { FontWeight::Regular };
                 ui.columns(columns.len(), |cells| {
                     for (ui, column) in cells.iter_mut().zip(&columns) {
-                        let text =
-                            format_inline_markdown(ui, row.get(*column).map_or("", String::as_str), weight);
+                        let text = lay_out(ui, &row[*column], weight);
                         ui.vertical(|ui| ui.add(Label::new(text).selectable(true)));
                     }
                 });
@@ -167,79 +159,21 @@ fn show_block(ui: &mut Ui, block: &MarkdownBlock, language: Language, hidden_col
     }
 }
 
-/// Formats text that may contain `code` and **bold** spans. Code that contains backticks is delimited by two of them.
-fn format_inline_markdown(ui: &Ui, text: &str, weight: FontWeight) -> LayoutJob {
+fn lay_out(ui: &Ui, spans: &[Span], weight: FontWeight) -> LayoutJob {
+    let words = |text, weight| (localize_shortcuts(ui.ctx(), text), theme::text_font(TextSize::Body, weight));
+    let color = theme::palette(ui).text;
+    let line_height = Some(TextSize::Secondary.line_height());
+
     let mut job = LayoutJob::default();
-    let mut append = |text: &str, font_id| {
-        let (color, line_height) = (theme::palette(ui).text, Some(TextSize::Secondary.line_height()));
-        job.append(text, 0.0, TextFormat { font_id, color, line_height, ..TextFormat::default() });
-    };
-    let mut is_bold = false;
-    for (index, span) in text.split(if text.contains("``") { "``" } else { "`" }).enumerate() {
-        if index % 2 == 1 {
-            append(span.trim(), theme::mono_font(TextSize::Secondary));
-            continue;
-        }
-        for (index, words) in span.split("**").enumerate() {
-            is_bold ^= index > 0;
-            append(
-                &localize_shortcuts(ui.ctx(), words),
-                theme::text_font(TextSize::Body, if is_bold { FontWeight::Semibold } else { weight }),
-            );
-        }
+    for span in spans {
+        let (text, font_id) = match span {
+            Span::Plain(text) => words(text, weight),
+            Span::Bold(text) => words(text, FontWeight::Semibold),
+            Span::Code(code) => (code.clone(), theme::mono_font(TextSize::Secondary)),
+        };
+        job.append(&text, 0.0, TextFormat { font_id, color, line_height, ..TextFormat::default() });
     }
     job
-}
-
-fn parse_markdown(source: &str) -> Vec<MarkdownBlock> {
-    let mut blocks = Vec::new();
-    let mut lines = source.lines().peekable();
-    while let Some(line) = lines.next() {
-        if let Some(title) = line.strip_prefix("## ") {
-            blocks.push(MarkdownBlock::Heading(title.replace('`', "")));
-        } else if line.starts_with("```") {
-            let code: Vec<&str> = lines.by_ref().take_while(|line| *line != "```").collect();
-            blocks.push(MarkdownBlock::Code(code.join("\n")));
-        } else if !line.is_empty() && !line.starts_with("# ") {
-            let mut group = vec![line];
-            group.extend(std::iter::from_fn(|| {
-                lines.next_if(|line| !line.is_empty() && !is_list_item(line)).map(str::trim)
-            }));
-            blocks.push(if line.starts_with('|') {
-                MarkdownBlock::Table(
-                    group.into_iter().filter(|row| !row.starts_with("|-")).map(parse_table_row).collect(),
-                )
-            } else {
-                let text = without_link_targets(&group.join(" "));
-                MarkdownBlock::Paragraph(
-                    text.strip_prefix("- ").map(|item| format!("• {item}")).unwrap_or(text),
-                )
-            });
-        }
-    }
-    blocks
-}
-
-fn is_list_item(line: &str) -> bool {
-    line.starts_with("- ") || line.split_once(". ").is_some_and(|(number, _)| number.parse::<u8>().is_ok())
-}
-
-/// Replaces each `[words](target)` with its words, because the targets are files in the repository.
-fn without_link_targets(mut text: &str) -> String {
-    let mut plain = String::new();
-    while let Some((before, after)) = text.split_once("](")
-        && let Some((before, words)) = before.rsplit_once('[')
-        && let Some((_, rest)) = after.split_once(')')
-    {
-        plain.extend([before, words]);
-        text = rest;
-    }
-    plain + text
-}
-
-/// The cells of a table row. A bar inside a cell is escaped with a backslash.
-fn parse_table_row(row: &str) -> Vec<String> {
-    row.trim_matches('|').split(" | ").map(|cell| cell.trim().replace("\\|", "|")).collect()
 }
 
 #[cfg(test)]

@@ -3,11 +3,11 @@
 //! A control reads as a sentence. Its last word with choices is a row of buttons, so that one press acts, and any earlier one is a
 //! segmented control.
 
+use sim::kit::capitalized;
 use std::sync::Arc;
 
 use actions::Action;
 use actions::icon::Icon;
-use actions::text_format::capitalize_first;
 use drawing::icons;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets;
@@ -135,7 +135,7 @@ impl Buttons {
 /// Capitalises a reason, unless it begins with the name of a node or a client.
 fn sentence(reason: &str) -> String {
     let names_actor = reason.split(' ').next().is_some_and(|word| word.parse::<sim::ActorId>().is_ok());
-    if names_actor { reason.to_owned() } else { capitalize_first(reason) }
+    if names_actor { reason.to_owned() } else { capitalized(reason) }
 }
 
 fn show_phrase(ui: &mut Ui, phrase: &str) {

@@ -1,5 +1,6 @@
 //! A step that the learner solves by hand: its goal, its controls, and the way to start again.
 
+use sim::kit::capitalized;
 use std::sync::Arc;
 
 use actions::icon::Icon;
@@ -45,9 +46,7 @@ impl Goal {
         let text = match (step.goal.as_deref(), step.waiting.as_str()) {
             (Some(goal), _) => goal.to_owned(),
             (None, "") => step.title.clone(),
-            (None, waiting) if lesson.phase() == StepPhase::Done => {
-                actions::text_format::capitalize_first(waiting)
-            }
+            (None, waiting) if lesson.phase() == StepPhase::Done => capitalized(waiting),
             (None, waiting) => format!("Goal: {waiting}"),
         };
         let is_open = lesson.phase() == StepPhase::AwaitingLearnerAction;

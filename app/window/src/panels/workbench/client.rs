@@ -12,6 +12,7 @@ use sim::names::NameKind;
 use sim::trace::timeline_data::OperationOutcome;
 use sim::view::{ActorStatus, ActorView};
 use state::State;
+use text::shorten;
 
 /// The maximum length of the result in a client's card.
 const MAX_OUTCOME_CHARS: usize = 160;

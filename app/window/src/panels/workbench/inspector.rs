@@ -649,8 +649,9 @@ pub fn show_cluster_table(ui: &mut Ui, state: &State, actions: &mut Vec<Action>)
         let name = state.actor_display_name(actor.id);
         let told = match &actor.waiting {
             Some((what, beside)) => format!("{what}, {beside}"),
-            None => actor_state_summary(&state.playback, actor)
-                .unwrap_or_else(|| actions::text_format::capitalize_first(actor.status.id())),
+            None => {
+                actor_state_summary(&state.playback, actor).unwrap_or_else(|| capitalized(actor.status.id()))
+            }
         };
         ui.horizontal(|ui| {
             let left = ui.cursor().left();

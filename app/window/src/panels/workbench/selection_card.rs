@@ -35,7 +35,7 @@ pub(crate) fn show(ui: &mut Ui, state: &State, form: &mut ClientRequestForm, act
     });
     match (&state.selection, actor) {
         (_, Some(actor)) => {
-            let status = || actions::text_format::capitalize_first(actor.status.id());
+            let status = || capitalized(actor.status.id());
             // One line, so that the buttons stay in place while the run plays.
             let summary = super::client::visible_last_result(state, actor)
                 .or_else(|| inspector::actor_state_summary(&state.playback, actor))

@@ -16,6 +16,7 @@ use sim::debug::SendCall;
 use sim::prelude::*;
 use sizes::Sizes;
 use std::panic::{RefUnwindSafe, UnwindSafe};
+use text::shorten;
 
 /// The fields of a message body that Maelstrom's protocol defines. All other fields are payload.
 pub(crate) const ENVELOPE_FIELDS: [&str; 3] = ["type", "msg_id", "in_reply_to"];

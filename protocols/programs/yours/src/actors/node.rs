@@ -22,6 +22,7 @@ use crate::{Context, Event, Timer};
 use sim::lab::code::ProgramError;
 use sim::prelude::*;
 use std::io::Write;
+use text::shorten;
 
 /// The maximum number of distinct timer names per node.
 const MAX_TIMER_NAMES: usize = 100;

@@ -3,6 +3,7 @@
 use crate::languages::rhai::{Map, Value};
 use crate::languages::value_conversion::{SerializableValue, to_json};
 use sim::prelude::*;
+use text::shorten;
 
 /// One node's simulated disk: the values that the learner's program has written, by key.
 #[derive(Clone, Debug, Default, Serialize)]

@@ -5,6 +5,7 @@ use crate::settings::Settings;
 use serde_json::{Map, Value as Json};
 use sim::lab::LabError;
 use sim::{ActorId, Parameters};
+use text::shorten;
 
 /// The exceptions that correct code raises when it is given data of the wrong shape or size. A limit has no name.
 const DATA_ERRORS: [&str; 7] =

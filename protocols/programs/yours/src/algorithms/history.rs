@@ -1,6 +1,7 @@
 //! The kinds of history that a definition can hand to the consistency checkers.
 
 use serde_json::{Map, Value as Json, json};
+use text::shorten;
 use workload::{RequestOutcome, Workload, WorkloadRequest};
 
 /// The key under which the trace records an administrative request. `run::format::history` leaves such operations out. No real key has a space.

@@ -28,6 +28,7 @@ use sim::prelude::*;
 use sim::rules::RuleCard;
 use sim::{Parameter, ParameterValue, ProgramSource};
 use std::sync::{OnceLock, PoisonError, RwLock};
+use text::shorten;
 
 /// The [family](LabDescription::family) of every algorithm.
 pub const FAMILY: &str = "textbook";

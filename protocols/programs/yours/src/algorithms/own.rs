@@ -10,6 +10,7 @@ use check::names::{DataModelName, Guarantee};
 use sim::lab::parameter::ParameterKind;
 use sim::prelude::*;
 use std::sync::{Mutex, PoisonError};
+use text::shorten;
 
 const SEPARATOR: &str = "---";
 const MAX_HEADER_LINES: usize = 100;

@@ -29,6 +29,7 @@ use sim::kit::monitor::ClusterHealth;
 use sim::prelude::*;
 use sim::protocol::{Doubt, MonitorEvent};
 use std::collections::BTreeMap;
+use text::shorten;
 use workload::{KafkaLogChecker, LeaderByTerm, LogAnomaly, SuccessfulResponse};
 
 /// A successful client request: who sent it, which node served it, and when it was sent and answered.

@@ -8,6 +8,7 @@ use sim::lab::code::Language;
 use sim::prelude::*;
 use sim::view::{StatePanel, TableEntry, TableRow};
 use std::collections::BTreeSet;
+use text::shorten;
 
 /// The maximum number of fields of a node's state that are listed in the inspector, the panel that shows one actor.
 const MAX_INSPECTOR_FIELDS: usize = 200;

@@ -23,6 +23,7 @@ use crate::{Actor, UserProgramProtocol};
 use sim::prelude::drawing::*;
 use sim::trace::timeline_data::TimelineActorState;
 use sim::view::StatePanel;
+use text::shorten;
 
 /// The maximum number of state fields shown per node.
 const MAX_SHOWN_FIELDS: usize = 9;

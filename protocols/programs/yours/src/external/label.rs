@@ -3,6 +3,7 @@
 use crate::actors::message::ENVELOPE_FIELDS;
 use crate::languages::value_conversion::summarize_json_for_display;
 use serde_json::{Map, Value as Json};
+use text::shorten;
 
 /// A longer string is taken to be encoded data, which tells a reader nothing.
 const MAX_STRING_BYTES: usize = 20;

@@ -7,6 +7,7 @@ use super::process::{Launcher, Process, ProcessInput, ProcessOutput};
 use sim::Time;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};
+use text::shorten;
 
 /// The maximum number of concurrent runs whose processes all fit in the pool of idle processes. More runs would keep evicting
 /// each other's processes.

@@ -12,6 +12,7 @@ use crate::settings::WorkloadKind;
 use crate::{Context, Event, Fact, Timer, WriteRecord};
 use serde_json::{Map, Value as Json, json};
 use sim::prelude::*;
+use text::shorten;
 
 /// A message's fields, as JSON.
 type MessageBody = Map<String, Json>;

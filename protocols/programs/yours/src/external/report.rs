@@ -3,6 +3,7 @@
 use super::state::ReportedState;
 use crate::display::whiteboard::Drawing;
 use std::sync::Arc;
+use text::shorten;
 
 /// The length at which a report line is cut when it is shown in the log.
 const MAX_LOGGED_CHARS: usize = 700;

@@ -6,6 +6,7 @@ use serde_json::Value as Json;
 use sim::kit::pluralize;
 use sim::trace::timeline_data::Role;
 use std::sync::Arc;
+use text::shorten;
 
 const MAX_LINE_BYTES: usize = 64 << 10;
 const MAX_STATE_BYTES: u64 = 8 << 20;

@@ -9,6 +9,7 @@ use crate::actors::storage::{WriteKind, WriteRecord};
 use rhai::Position;
 use serde_json::Value as Json;
 use sim::prelude::*;
+use text::shorten;
 
 /// A message's fields, as JSON.
 type MessageBody = serde_json::Map<String, Json>;

@@ -4,6 +4,7 @@ use super::rhai::Value;
 use serde::{Serialize, Serializer};
 use serde_json::Value as Json;
 use std::fmt::Write;
+use text::shorten;
 
 /// The maximum length, in characters, of the one-line text that [`describe_value`] returns.
 const MAX_DESCRIPTION_CHARS: usize = 120;

@@ -4,6 +4,7 @@
 
 use crate::debug::{Key, Path, Root, Tree, TreeWriter};
 use sim::{ActorId, Simulation};
+use text::shorten;
 
 /// The value that is shown while the path leads nowhere.
 pub(super) const MISSING: &str = "(no such value)";

@@ -211,28 +211,6 @@ fn collapse_whitespace(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// Escapes text for an element or a quoted attribute of XML or HTML.
-///
-/// XML cannot hold most control characters, even as references, so each becomes U+FFFD. Tabs and line breaks are kept.
-pub fn escape_markup(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for character in text.chars() {
-        match character {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            '"' => escaped.push_str("&quot;"),
-            '\'' => escaped.push_str("&#39;"),
-            '\t' | '\n' | '\r' => escaped.push(character),
-            '\0'..='\u{1f}' | '\u{7f}'..='\u{9f}' | '\u{fffe}' | '\u{ffff}' => {
-                escaped.push(char::REPLACEMENT_CHARACTER);
-            }
-            _ => escaped.push(character),
-        }
-    }
-    escaped
-}
-
 /// A time range as written on the command line: `1s..2.5s`, `..3s` or `10s..`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimeRange {
@@ -260,21 +238,5 @@ impl FromStr for TimeRange {
             return Err(wrong());
         }
         Ok(TimeRange { from, to })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn markup_cannot_leave_its_element_or_attribute() {
-        assert_eq!(escape_markup("<a b='c'>\"&amp;"), "&lt;a b=&#39;c&#39;&gt;&quot;&amp;amp;");
-    }
-
-    #[test]
-    fn only_characters_that_markup_cannot_hold_are_replaced() {
-        assert_eq!(escape_markup("\0\u{1b}\u{9b}\u{fffe}\u{ffff}"), "\u{fffd}".repeat(5));
-        assert_eq!(escape_markup("Zoë\t→\r\n🦀"), "Zoë\t→\r\n🦀");
     }
 }

@@ -17,6 +17,7 @@ use sim::trace::timeline_data::{
     MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, RoleCategory, TimelineActorState,
 };
 use std::fmt::Write as _;
+use text::escape::escape_markup;
 
 /// The maximum number of message arrows. More would merge into a grey area and take minutes to render.
 pub const MAX_MESSAGE_ARROWS: u64 = 20_000;
@@ -145,7 +146,7 @@ fn mix_colours(from: Rgb, to: Rgb, fraction: f64) -> Rgb {
 
 /// Escapes a label or a tooltip, and puts it on one line.
 fn escape_line(text: &str) -> String {
-    super::escape_markup(&collapse_whitespace(text))
+    escape_markup(&collapse_whitespace(text))
 }
 
 impl SvgWriter<'_> {

@@ -2,6 +2,7 @@
 
 use sim::ids::{ActorId, EventId};
 use sim::lab::Simulation;
+use text::shorten;
 
 use super::{FieldBarSpec, MessageDiagram, Period, PeriodKind, Tint};
 

@@ -4,6 +4,7 @@ use serde_json::{Map, Value as Json};
 use sim::ids::MessageId;
 use sim::names::NameKind;
 use sim::trace::timeline_data::MessageArrow;
+use text::shorten;
 
 use super::Source;
 

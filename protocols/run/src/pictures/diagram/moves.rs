@@ -14,6 +14,7 @@ use sim::view::ActorStatus;
 use super::labels::MAX_LABEL_CHARS;
 use super::{DiagramSpec, MessageDiagram, Period, PeriodKind, Source, Tint};
 use crate::moves::{ActorChange, ModeCommand, Preview};
+use text::shorten;
 
 /// The parts of a run that were played in move mode. One that has not ended is open-ended.
 pub(super) struct Spells(Vec<Range<EventId>>);

@@ -1,6 +1,7 @@
 //! Chooses the events to draw, says what is beside each, and puts them into columns.
 
 use std::ops::Range;
+use text::shorten;
 
 use sim::collections::ordered::{SortedMap, SortedSet};
 use sim::ids::EventId;

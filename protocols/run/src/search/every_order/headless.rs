@@ -13,6 +13,7 @@ use super::{Check, Counts, Goal, Options, Refusal, Scope, default_scope};
 use crate::format::api::{error_json, parse_request};
 use crate::format::text_format::MAX_RUN_TEXT_BYTES;
 use crate::{Playback, Run};
+use text::shorten;
 
 /// The work between two calls of a check's observer, which takes some tens of milliseconds.
 const WORK_PER_SLICE: u64 = 20_000;

@@ -10,6 +10,7 @@ use crate::run::Run;
 use sim::trace::timeline_data::OperationRecord;
 use sim::{ActorId, RunPosition};
 use std::sync::Arc;
+use text::shorten;
 
 /// A response is followed through at most this many assignments and messages to reach a node's state.
 const MAX_HOPS: usize = 16;

@@ -13,6 +13,7 @@ use sim::collections::ordered::SortedSet;
 use sim::kit::join_as_prose_list;
 use sim::rules::RuleFiring;
 use sim::trace::timeline_data::OperationRecord;
+use text::shorten;
 
 const MAX_CHANGES_PER_CALL: usize = 2;
 const MAX_LINES_PER_CALL: usize = 5;

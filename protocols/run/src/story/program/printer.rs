@@ -5,6 +5,7 @@ use crate::debug::{Key, Tree, changed_paths};
 use crate::sorting::SharedSort;
 use crate::story::scene::MAX_LABEL_CHARS;
 use sim::lab::code::Language;
+use text::shorten;
 
 /// A text that is longer than this is cut short, with an ellipsis.
 const MAX_TEXT_CHARS: usize = 60;

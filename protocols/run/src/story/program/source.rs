@@ -3,6 +3,7 @@
 use crate::run::Run;
 use crate::sorting::SharedSort;
 use sim::lab::code::Language;
+use text::shorten;
 
 const MAX_LINE_CHARS: usize = 150;
 

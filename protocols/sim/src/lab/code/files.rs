@@ -14,6 +14,7 @@
 
 use super::{Language, MAX_PROGRAM_BYTES, TokenKind};
 use std::fmt;
+use text::shorten;
 
 /// The maximum number of files in a program. Together they may have [`MAX_PROGRAM_BYTES`].
 pub const MAX_FILES: usize = 32;

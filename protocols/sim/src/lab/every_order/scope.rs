@@ -2,11 +2,12 @@
 
 use crate::client::excerpt;
 use crate::command::{ActorSelector, Command, LinkSelector, parse_command};
-use crate::english::{join_as_prose_list, plural_form, pluralize};
 use crate::ids::ActorId;
 use std::fmt;
 use std::str::FromStr;
 use std::sync::Arc;
+use text::english::{join_as_prose_list, plural_form, pluralize};
+use text::shorten;
 
 const MAX_REQUESTS: usize = 50;
 

@@ -1,8 +1,8 @@
 //! Puts each actor's kind before its ID in a sentence that was written with IDs alone.
 
 use super::{ActorKind, Roster};
-use crate::english::capitalized;
 use crate::ids::ActorId;
+use text::english::capitalized;
 
 /// Space-separated nouns that say what an actor is, as in "leader n1". [`Roster::label_ids_with_actor_kinds`] adds no label to an
 /// ID that is already next to one of them, or next to the name of one of the roster's kinds.

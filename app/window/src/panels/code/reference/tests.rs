@@ -28,29 +28,28 @@ fn in_start(statements: &str) -> String {
     format!("fn start(disk) {{\n{statements}\n}}")
 }
 
-fn code_blocks(blocks: &[MarkdownBlock]) -> impl Iterator<Item = &str> {
-    blocks
-        .iter()
-        .filter_map(|block| if let MarkdownBlock::Code(code) = block { Some(code.as_str()) } else { None })
+fn code_blocks(blocks: &[Block]) -> impl Iterator<Item = &str> {
+    blocks.iter().filter_map(|block| if let Block::Code(code) = block { Some(code.as_str()) } else { None })
 }
 
 /// The code in all table columns that have one of these headers.
-fn column(blocks: &[MarkdownBlock], headers: &[&str]) -> Vec<String> {
+fn column(blocks: &[Block], headers: &[&str]) -> Vec<String> {
     let mut cells = Vec::new();
     for block in blocks {
-        let MarkdownBlock::Table(rows) = block else { continue };
+        let Block::Table(rows) = block else { continue };
         assert!(rows.iter().all(|row| row.len() == rows[0].len()), "{rows:?}");
-        let Some(index) = rows[0].iter().position(|header| headers.contains(&header.as_str())) else {
+        let Some(index) = rows[0].iter().position(|header| headers.contains(&plain_text(header).as_str()))
+        else {
             continue;
         };
-        cells.extend(rows[1..].iter().map(|row| row[index].trim_matches('`').trim().to_owned()));
+        cells.extend(rows[1..].iter().map(|row| plain_text(&row[index])));
     }
     cells
 }
 
 #[test]
 fn code_blocks_log_what_their_comments_say() {
-    let blocks = parse_markdown(RHAI_REFERENCE.text());
+    let blocks = markdown::parse(RHAI_REFERENCE.text());
     assert!(code_blocks(&blocks).count() >= 6);
     for code in code_blocks(&blocks) {
         let expected = code.lines().filter_map(|line| Some(line.split_once("; // ")?.1.to_owned()));
@@ -61,7 +60,7 @@ fn code_blocks_log_what_their_comments_say() {
 
 #[test]
 fn the_rhai_in_every_table_runs() {
-    let blocks = parse_markdown(RHAI_REFERENCE.text());
+    let blocks = markdown::parse(RHAI_REFERENCE.text());
     let variables = code_blocks(&blocks).find(|code| code.starts_with("let x =")).unwrap();
     let cells = column(&blocks, &["Rhai", "Function", "Request"]);
     assert!(cells.len() > 60);
@@ -107,9 +106,13 @@ fn the_reference_covers_the_labs_api() {
 
 #[test]
 fn list_items_are_paragraphs_and_links_are_plain_words() {
-    let blocks = parse_markdown("- `r[0]` is [a\n  link](x.md#y).\n- two\n1. three\n");
-    let expected = ["• `r[0]` is a link.", "• two", "1. three"];
-    assert_eq!(blocks, expected.map(|text| MarkdownBlock::Paragraph(text.to_owned())));
-    let blocks = parse_markdown(PYTHON_REFERENCE.text());
+    let blocks = markdown::parse("- `r[0]` is [a\n  link](x.md#y).\n- two\n1. three\n");
+    let paragraphs = blocks.iter().map(|block| match block {
+        Block::Paragraph(spans) => plain_text(spans),
+        other => panic!("{other:?}"),
+    });
+    assert_eq!(Vec::from_iter(paragraphs), ["• r[0] is a link.", "• two", "1. three"]);
+
+    let blocks = markdown::parse(PYTHON_REFERENCE.text());
     assert!(column(&blocks, &["function"]).contains(&"send(dest, body)".to_owned()));
 }

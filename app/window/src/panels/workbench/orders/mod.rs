@@ -10,7 +10,7 @@ use actions::OrderAction;
 use actions::icon::Icon;
 use actions::number_format::format_grouped_digits;
 use actions::orders::TITLE;
-use actions::text_format::{capitalize_first, format_count_with_noun};
+use actions::text_format::format_count_with_noun;
 use actions::verdict::Verdict;
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
@@ -22,6 +22,7 @@ use state::State;
 
 use crate::panels::failures::tested_program;
 use scope::ScopeForm;
+use sim::kit::capitalized;
 
 const MAX_DIALOG_WIDTH: f32 = 440.0;
 /// A figure's lines would be hard to follow across a whole stage.
@@ -276,7 +277,7 @@ fn show_requests(ui: &mut Ui, state: &State, report: &Report, actions: &mut Vec<
             let button = ui.add_enabled_ui(is_idle, |ui| Button::secondary(&label).show(ui)).inner;
             actions.extend(button.clicked().then(|| Action::Do(request.clone())));
             if let Some(outlook) = report.outlook(request) {
-                let description = capitalize_first(&outlook.to_string());
+                let description = capitalized(&outlook.to_string());
                 ui.ctx().accesskit_node_builder(button.id, |node| node.set_description(description));
                 drawing::board::outlook::show(ui, outlook);
             }

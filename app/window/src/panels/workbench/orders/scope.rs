@@ -1,12 +1,12 @@
 //! Shows and edits the scope of a check: its requests, and how many timeouts and faults it allows.
 
 use actions::icon::Icon;
-use actions::text_format::capitalize_first;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets;
 use eframe::egui::{Align, Key, Label, Layout, RichText, Role, Ui, vec2};
 use run::Playback;
 use run::search::every_order::{self, Allowance, Scope};
+use sim::kit::capitalized;
 use sim::{ActorId, Command};
 use state::State;
 
@@ -44,7 +44,7 @@ impl ScopeForm {
             self.error = None;
         }
         if let Some(error) = &self.error {
-            ui.label(theme::body_text(capitalize_first(error)).color(theme::palette(ui).broken));
+            ui.label(theme::body_text(capitalized(error)).color(theme::palette(ui).broken));
         }
 
         let Scope { timeouts, losses, duplicates, crashes, .. } = &mut self.scope;
@@ -147,6 +147,6 @@ pub(super) fn show_summary(ui: &mut Ui, scope: &Scope) {
                 ui.label(theme::body_text(line));
             });
         }
-        ui.label(theme::secondary_text(ui, capitalize_first(&scope.describe_faults())));
+        ui.label(theme::secondary_text(ui, capitalized(&scope.describe_faults())));
     });
 }

@@ -7,6 +7,7 @@ use crate::languages::value_conversion::describe_value;
 use serde_json::Value as Json;
 use sim::kit::join_with;
 use std::collections::BTreeMap;
+use text::shorten;
 
 const MAX_LABELS: usize = 40;
 const MAX_TEMPLATE_CHARS: usize = 100;

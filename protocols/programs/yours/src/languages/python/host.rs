@@ -19,6 +19,7 @@ use python::{Error, Host, Location, Machine, Outside, Value};
 use serde_json::{Map, Value as Json};
 use sim::environment::groups::Groups;
 use sim::prelude::*;
+use text::shorten;
 
 const MAX_LOGGED_CHARS: usize = 300;
 const MAX_NAME_BYTES: usize = 1_000;

@@ -11,6 +11,7 @@ use sim::collections::ordered::SortedMap;
 use sim::environment::groups::Groups;
 use sim::lab::code::ProgramError;
 use std::collections::BTreeSet;
+use text::shorten;
 
 const MAX_INVARIANTS: usize = 100;
 /// Code with one of these words can read an attribute without naming it.

@@ -9,6 +9,7 @@ use python::{Error, Limits, Machine, Value, View};
 use sim::ActorId;
 use sim::environment::groups::Groups;
 use std::ops::RangeInclusive;
+use text::shorten;
 
 /// A picture is redrawn in every frame.
 const MAX_STEPS: u64 = 50_000;

@@ -8,6 +8,7 @@ use crate::actors::fact::{DEFAULT_NODE_ROLE, role_from_name};
 use crate::languages::rhai as lang;
 use python::{Error, Host, Key, Limits, Location, Machine, Outside, Value, View};
 use sim::prelude::{ActorId, Arc, Role};
+use text::shorten;
 
 /// The lab's names, followed by those of the Raft paper.
 const ROLE: [Key; 2] = [Key::new("role"), Key::new("state")];

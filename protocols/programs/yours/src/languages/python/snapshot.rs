@@ -11,6 +11,7 @@ use crate::languages::rhai::Map;
 use crate::languages::value_conversion::describe_value;
 use python::{Machine, Value, View};
 use sim::trace::digest::hash_of;
+use text::shorten;
 
 const MAX_ATTRIBUTES: usize = 200;
 const MAX_DEPTH: usize = 20;

@@ -3,6 +3,7 @@
 use super::MAX_ERROR_CHARS;
 use python::Error;
 use sim::lab::code::{ProgramError, files};
+use text::shorten;
 
 const MAX_CALLERS_SHOWN: usize = 4;
 

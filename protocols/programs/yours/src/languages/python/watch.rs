@@ -11,6 +11,7 @@ use python::{Error, ErrorKind, Expression, Host, Location, Machine, Value, View}
 use sim::ActorId;
 use sim::debug::{CompiledExpression, EvaluationError, TreeWriter};
 use std::any::Any;
+use text::shorten;
 
 /// A name that differs from a known one by at most this many edits is taken to be a misspelling of it.
 const MAX_TYPO_EDITS: usize = 2;

@@ -2,6 +2,7 @@
 
 use super::value::{Map, Value};
 use rhai::{EvalAltResult, Position};
+use text::shorten;
 
 pub type EvalResult<T = Value> = Result<T, Box<EvalInterrupt>>;
 

@@ -6,6 +6,7 @@ use super::rhai_builtins;
 use super::value::{Map, Value};
 use serde_json::Value as Json;
 use std::fmt::Write;
+use text::shorten;
 
 /// The longest description of a thrown value, in characters.
 const MAX_THROWN_VALUE_CHARS: usize = 500;

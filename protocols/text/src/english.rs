@@ -1,4 +1,4 @@
-//! Helpers for building grammatical sentences. [`crate::kit`] re-exports them.
+//! Helpers for building grammatical sentences.
 
 use std::fmt::Display;
 
@@ -63,14 +63,13 @@ pub fn quote_client_result(text: &str) -> String {
     if text == "nothing" { "an empty result".to_owned() } else { format!("“{text}”") }
 }
 
-/// Capitalises the first letter of a sentence, unless it starts with an ID such as `n1`.
-pub fn capitalized(text: &str) -> String {
-    let mut characters = text.chars();
-    match characters.next() {
-        Some(first) if !characters.as_str().starts_with(|second: char| second.is_ascii_digit()) => {
-            first.to_uppercase().chain(characters).collect()
-        }
-        _ => text.to_owned(),
+/// Capitalises the first word of a sentence, unless that word is an ID such as `c1`.
+pub fn capitalized(sentence: &str) -> String {
+    let word = sentence.split(' ').next().unwrap_or_default();
+    let mut letters = sentence.chars();
+    match letters.next() {
+        Some(first) if !word.contains(char::is_numeric) => first.to_uppercase().chain(letters).collect(),
+        _ => sentence.to_owned(),
     }
 }
 

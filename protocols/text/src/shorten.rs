@@ -1,7 +1,4 @@
 //! Shortens text for messages and labels. Lengths are in characters, and text that fits is returned unchanged.
-//!
-//! This is a crate of its own because the simulator, the checkers and the workloads do not depend on each other. It is internal to
-//! Potholes. Some results end up in traces, so a change here can change trace hashes.
 
 /// The first `count` characters.
 pub fn prefix(text: &str, count: usize) -> &str {
