@@ -15,8 +15,7 @@ use drawing::plot::time_series::{self, TimeSeriesPanel};
 use drawing::theme;
 use drawing::timeline::axis::AxisSpacing;
 use drawing::timeline::{self, Timeline};
-use drawing::whiteboard::views as strip;
-use drawing::whiteboard::views::LabViewPanel;
+use drawing::whiteboard::{StateView, StateViewInputs};
 use eframe::egui::{CentralPanel, ClippedPrimitive, Context, Frame, Pos2, RawInput, Rect, Ui, vec2};
 use run::{Playback, Run};
 use sim::{RunPosition, Time};
@@ -173,12 +172,29 @@ fn arrows(
     });
 }
 
+fn state_view() -> impl FnMut(&mut Ui, &sim::view::StatePanel) {
+    let playback = run::Playback::new(run::Run::new(catalog::LABS[0]));
+    let mut view = StateView::default();
+    move |ui, state| {
+        view.show(
+            ui,
+            StateViewInputs {
+                state,
+                playback: &playback,
+                tabs: &[],
+                lists_pictures: false,
+                selection: &Selection::None,
+            },
+        );
+    }
+}
+
 #[divan::bench]
 fn strip_of_9_logs(bencher: Bencher<'_, '_>) {
     let strip = support::long_strip(9, 10_000);
-    let mut panel = LabViewPanel::default();
+    let mut panel = state_view();
     frames(bencher, |ui| {
-        panel.show(ui, strip::LabViewPanelInputs::without_tabs(&strip, &Selection::None, "term"));
+        panel(ui, &strip);
     });
 }
 
@@ -187,11 +203,11 @@ fn strip_of_9_logs(bencher: Bencher<'_, '_>) {
 fn strip_of_kind(bencher: Bencher<'_, '_>, kind: &str) {
     let found = support::strips::all().into_iter().find(|(name, _)| *name == kind);
     let Some((_, strip)) = found else { return };
-    let mut panel = LabViewPanel::default();
+    let mut panel = state_view();
     frames(bencher, |ui| {
         let size = vec2(ui.available_width(), 220.0);
         ui.allocate_ui(size, |ui| {
-            panel.show(ui, strip::LabViewPanelInputs::without_tabs(&strip, &Selection::None, "term"));
+            panel(ui, &strip);
         });
     });
 }
@@ -381,8 +397,7 @@ fn the_desk_of_9_with_plots(bencher: Bencher<'_, '_>) {
 #[divan::bench]
 fn the_desk(bencher: Bencher<'_, '_>) {
     let (view, story) = support::desk();
-    let (mut canvas, mut panel, mut timeline) =
-        (Canvas::default(), LabViewPanel::default(), Timeline::default());
+    let (mut canvas, mut panel, mut timeline) = (Canvas::default(), state_view(), Timeline::default());
     frames(bencher, |ui| {
         let room = ui.available_size();
         let part = |ui: &mut Ui, height: f32, paint: &mut dyn FnMut(&mut Ui)| {
@@ -393,7 +408,7 @@ fn the_desk(bencher: Bencher<'_, '_>) {
         });
         if let Some(strip) = view.state_panels.first() {
             part(ui, 140.0, &mut |ui| {
-                panel.show(ui, strip::LabViewPanelInputs::without_tabs(strip, &Selection::None, "term"));
+                panel(ui, strip);
             });
         }
         part(ui, 268.0, &mut |ui| {

@@ -289,6 +289,12 @@ fn the_exported_svg_renders() {
     ] {
         let file = window::files::export::render_export(&source, &part, ExportFormat::Svg, Theme::Light)
             .expect("it can be drawn");
+        let text = str::from_utf8(&file).unwrap();
+        for lane in &playback.timeline().lanes {
+            assert!(text.contains(&format!(">{}</text>", lane.name)), "{}", lane.name);
+        }
+        assert!(text.contains("<title>Raft, seed ") && !text.contains("NaN"));
+
         let tree = resvg::usvg::Tree::from_data(&file, &Default::default(), &resolvers)
             .expect("a renderer reads it");
         let size = tree.size().to_int_size();

@@ -488,7 +488,7 @@ fn a_real_run() {
         let (mut canvas, mut timeline, mut strip) = (
             Canvas::default(),
             crate::timeline::Timeline::default(),
-            crate::whiteboard::views::LabViewPanel::default(),
+            crate::whiteboard::StateView::default(),
         );
         let selection = Selection::None;
         let (view, story) = (playback.view(), playback.timeline());
@@ -506,10 +506,16 @@ fn a_real_run() {
                     );
                 });
                 let logs = view.state_panels.first().unwrap();
-                part(ui, crate::whiteboard::views::preferred_panel_height(logs), &mut |ui| {
+                part(ui, crate::whiteboard::StateView::preferred_height(logs), &mut |ui| {
                     strip.show(
                         ui,
-                        crate::whiteboard::views::LabViewPanelInputs::without_tabs(logs, &selection, "term"),
+                        crate::whiteboard::StateViewInputs {
+                            state: logs,
+                            playback: &playback,
+                            tabs: &[],
+                            lists_pictures: false,
+                            selection: &selection,
+                        },
                     );
                 });
                 part(ui, crate::timeline::preferred_height(story), &mut |ui| {

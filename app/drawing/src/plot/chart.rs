@@ -159,7 +159,7 @@ pub struct ChartLayout {
 
 impl Chart<'_> {
     /// Lays out the chart in `rect`.
-    pub fn lay_out(&self, rect: Rect) -> ChartLayout {
+    fn lay_out(&self, rect: Rect) -> ChartLayout {
         let plot_area = Rect::from_min_max(
             pos2(rect.left() + Y_AXIS_LABEL_WIDTH, rect.top() + 8.0),
             pos2(
@@ -214,7 +214,7 @@ impl Chart<'_> {
 
     /// Returns each series' bar rectangles, or nothing if the chart is not categorical. A category's bars are side by side,
     /// with each reference bar before its simulated one.
-    pub fn bar_rects(&self, layout: &ChartLayout) -> Vec<(&Series<'_>, Vec<Rect>)> {
+    fn bar_rects(&self, layout: &ChartLayout) -> Vec<(&Series<'_>, Vec<Rect>)> {
         if self.categories.is_empty() {
             return Vec::new();
         }
@@ -245,7 +245,7 @@ impl Chart<'_> {
 
     /// Whether each simulated curve is labelled with its number on a small disc. That is the case when there are more than
     /// `MAX_UNNUMBERED_CURVES` of them.
-    pub fn curves_need_number_badges(&self) -> bool {
+    fn curves_need_number_badges(&self) -> bool {
         self.series.iter().filter(|series| !series.published).count() > MAX_UNNUMBERED_CURVES
     }
 
@@ -317,7 +317,7 @@ impl Chart<'_> {
         let (rect, response) = ui.allocate_exact_size(vec2(width, height), Sense::hover());
         response.widget_info(|| WidgetInfo::labeled(Role::Figure, true, self.title));
         ui.ctx().accesskit_node_builder(response.id, |node| {
-            node.set_description(self.accessible_summary_with_sources(sources))
+            node.set_description(self.accessible_summary(sources))
         });
         let palette = theme::palette(ui);
         let layout = self.lay_out(rect);
@@ -367,7 +367,7 @@ impl Chart<'_> {
     }
 
     /// Returns the tick values of the y-axis and of the x-axis, in that order.
-    pub fn tick_values(&self, layout: &ChartLayout) -> (Vec<f64>, Vec<f64>) {
+    fn tick_values(&self, layout: &ChartLayout) -> (Vec<f64>, Vec<f64>) {
         let xs = if self.categories.is_empty() {
             layout.x.tick_values(X_AND_Y_TICK_SPACING[0])
         } else {
@@ -377,7 +377,7 @@ impl Chart<'_> {
     }
 
     /// Returns each category label as (centre, available width, name).
-    pub fn lay_out_category_labels(&self, layout: &ChartLayout) -> impl Iterator<Item = (Pos2, f32, &str)> {
+    fn lay_out_category_labels(&self, layout: &ChartLayout) -> impl Iterator<Item = (Pos2, f32, &str)> {
         let width = layout.room.width() / self.categories.len().max(1) as f32 - 6.0;
         let at = |place: usize| pos2(layout.x.value_to_x(place as f64), layout.room.bottom() + 11.0);
         self.categories.iter().enumerate().map(move |(place, name)| (at(place), width, *name))
@@ -393,7 +393,7 @@ impl Chart<'_> {
     }
 
     /// Formats a y value as a tick label.
-    pub fn y_tick_label(&self, value: f64) -> String {
+    fn y_tick_label(&self, value: f64) -> String {
         if self.shares {
             format!("{} %", AxisScale::format_tick(value * 100.0))
         } else {
@@ -402,7 +402,7 @@ impl Chart<'_> {
     }
 
     /// Returns the titles of the x-axis and the y-axis.
-    pub fn axis_titles(&self) -> (String, String) {
+    fn axis_titles(&self) -> (String, String) {
         let named = |axis: &ChartAxis<'_>| match (
             axis.name,
             actions::number_format::spell_out_rate_unit(axis.unit),
@@ -573,11 +573,7 @@ impl Chart<'_> {
     }
 
     /// Returns a text summary of the chart for screen readers.
-    pub fn accessible_summary(&self) -> String {
-        self.accessible_summary_with_sources(&[])
-    }
-
-    fn accessible_summary_with_sources(&self, sources: DataSourceByCurve<'_>) -> String {
+    fn accessible_summary(&self, sources: DataSourceByCurve<'_>) -> String {
         let of = |series: &Series<'_>| {
             let whose = if series.published {
                 data_source_label(series.data_source(sources))
@@ -807,7 +803,7 @@ mod tests {
         assert_eq!(chart.tooltip_at(30.0, SOURCES), "a, reference (derived): 30 %\na: 50 %");
         assert_eq!(chart.tooltip_at(10.0, SOURCES), "a: 0 %");
         assert_eq!(
-            chart.accessible_summary_with_sources(SOURCES),
+            chart.accessible_summary(SOURCES),
             "a, reference (derived): from 10 % at 20 ms to 50 % at 40 ms; a, simulated: from 50 % at 30 ms to 100 % at 90 ms"
         );
         let bins = Chart {
@@ -818,7 +814,7 @@ mod tests {
             ..chart
         };
         assert_eq!(bins.tooltip_at(4.0, SOURCES), "0 to 10: 3 runs");
-        assert_eq!(bins.accessible_summary(), "0 to 10 ms: 3");
+        assert_eq!(bins.accessible_summary(&[]), "0 to 10 ms: 3");
     }
 
     #[test]
@@ -854,7 +850,7 @@ mod tests {
         let names: Vec<&str> = chart.lay_out_category_labels(&placed).map(|name| name.2).collect();
         assert_eq!((names, chart.tick_values(&placed).1.len()), (vec!["disks", "SSDs"], 0));
         assert_eq!(
-            chart.accessible_summary_with_sources(SOURCES),
+            chart.accessible_summary(SOURCES),
             "a, reference (derived): disks 97.4, SSDs 0; a, simulated: disks 97, SSDs 40"
         );
         assert_eq!(
@@ -874,7 +870,7 @@ mod tests {
                 let placed = chart.lay_out(RECT);
                 assert!(placed.x.from < placed.x.to && placed.y.from < placed.y.to);
                 assert!(placed.curves[0].iter().all(|point| point.x.is_finite()));
-                let _ = (chart.accessible_summary(), chart.tooltip_at(1.0, SOURCES));
+                let _ = (chart.accessible_summary(&[]), chart.tooltip_at(1.0, SOURCES));
             }
         }
     }

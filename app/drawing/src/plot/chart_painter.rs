@@ -3,13 +3,11 @@
 use actions::text_format::truncate_with_ellipsis;
 use eframe::egui::{
     Align2, Color32, CornerRadius, Painter, Pos2, Rect, Shape, Stroke, StrokeKind, epaint::RectShape, pos2,
-    vec2,
 };
-use sim::view::Emphasis;
 
 use crate::canvas::labels::{LabelCache, LabelStyle};
 use crate::canvas::primitives;
-use crate::theme::{Palette, blend_colours, spacing};
+use crate::theme::{Palette, spacing};
 
 /// A painter with a palette and a text cache. It buffers shapes until [`ChartPainter::flush_shapes`].
 pub struct ChartPainter<'a> {
@@ -106,33 +104,6 @@ impl<'a> ChartPainter<'a> {
         Shape::dashed_line_many(&corners, stroke, 3.0, 3.0, &mut self.shapes);
     }
 
-    /// Returns the palette's colour for text with this emphasis.
-    pub fn text_colour_for_emphasis(&self, emphasis: Emphasis) -> Color32 {
-        match emphasis {
-            Emphasis::Plain | Emphasis::Divergent => self.palette.text,
-            Emphasis::Faint => self.palette.faint,
-            Emphasis::Leader => self.palette.leader,
-            Emphasis::InTransition => self.palette.candidate,
-        }
-    }
-
-    /// Draws one segment of a bar in the style for `emphasis`. Styles that must be distinguishable without colour get hatching or
-    /// an outline.
-    pub fn draw_bar_segment(&mut self, rect: Rect, emphasis: Emphasis) {
-        let palette = self.palette;
-        match emphasis {
-            Emphasis::Plain => self.fill_rect(rect, 1, palette.follower),
-            Emphasis::Faint => self.fill_rect(rect, 1, blend_colours(palette.follower, palette.canvas, 150)),
-            Emphasis::Leader => self.fill_rect(rect, 1, palette.leader),
-            Emphasis::InTransition => {
-                self.fill_rect(rect, 1, blend_colours(palette.candidate, palette.canvas, 190));
-                self.hatch_rect(rect, palette.candidate);
-                self.stroke_rect(rect, 1, Stroke::new(spacing::HAIRLINE_WIDTH, palette.candidate));
-            }
-            Emphasis::Divergent => self.stroke_rect(rect, 1, Stroke::new(spacing::LINE_WIDTH, palette.text)),
-        }
-    }
-
     /// Fills `rect` with diagonal lines that rise to the right, six points apart.
     pub fn hatch_rect(&mut self, rect: Rect, colour: Color32) {
         if rect.width() < 2.0 || rect.height() < 2.0 || rect.width() > 4_000.0 {
@@ -155,39 +126,5 @@ impl<'a> ChartPainter<'a> {
     /// Draws a dashed line segment.
     pub fn draw_dashed_line(&mut self, line: [Pos2; 2], stroke: Stroke) {
         Shape::dashed_line_many(&line, stroke, 5.0, 4.0, &mut self.shapes);
-    }
-
-    /// Draws a row's name with its right edge at `at`, truncated to `max_width`. Returns its rectangle.
-    pub fn draw_row_label(&mut self, at: Pos2, name: &str, selected: bool, max_width: f32) -> Rect {
-        let colour = if selected { self.palette.accent } else { self.palette.soft };
-        let style =
-            LabelStyle::proportional(crate::theme::TextSize::Label, crate::theme::FontWeight::Semibold);
-        self.draw_truncated_text(at, Align2::RIGHT_CENTER, style, name, colour, max_width)
-    }
-}
-
-/// The vertices of a marker centred on `centre`. `shape_index` cycles through diamond, triangle and square.
-pub fn series_marker_vertices(shape_index: usize, centre: Pos2, half_size: f32) -> Vec<Pos2> {
-    match shape_index % 3 {
-        0 => vec![
-            centre + vec2(0.0, -half_size),
-            centre + vec2(half_size, 0.0),
-            centre + vec2(0.0, half_size),
-            centre + vec2(-half_size, 0.0),
-        ],
-        1 => vec![
-            centre + vec2(-half_size, -half_size),
-            centre + vec2(half_size, -half_size),
-            centre + vec2(0.0, half_size),
-        ],
-        _ => {
-            let half_size = half_size * 0.8;
-            vec![
-                centre + vec2(-half_size, -half_size),
-                centre + vec2(half_size, -half_size),
-                centre + vec2(half_size, half_size),
-                centre + vec2(-half_size, half_size),
-            ]
-        }
     }
 }

@@ -9,13 +9,10 @@
 //! | [`line_style`] | solid, dashed and stepped lines, with gaps |
 //! | [`time_series`] | a stack of time series charts for one run |
 //! | [`chart`] | a standalone chart with axes, legend and tooltip |
-//! | `svg` | SVG export of a chart (desktop only) |
 
 pub mod chart;
 pub(crate) mod chart_painter;
 pub(crate) mod line_style;
 pub(crate) mod scale;
-#[cfg(not(target_arch = "wasm32"))]
-pub mod svg;
 pub mod time_series;
 pub mod titles;

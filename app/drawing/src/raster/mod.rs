@@ -20,7 +20,7 @@ mod svg;
 mod tests;
 mod triangle;
 
-pub use screenshot::{ImageFormat, begin_export, is_export, lay_out, take_svg};
+pub use screenshot::{ImageFormat, begin_export, image_file, is_export, lay_out, take_svg};
 pub use screenshot::{ScreenshotOptions, take_screenshot};
 pub use svg::TextAlternative;
 

@@ -71,6 +71,19 @@ pub fn take_svg(
     svg::document(&lay_out(options, app), options.size, background, alternative)
 }
 
+/// Returns the contents of an image file of `app`. Only an SVG file holds the `alternative`.
+pub fn image_file(
+    format: ImageFormat,
+    options: ScreenshotOptions,
+    alternative: &TextAlternative,
+    app: impl FnMut(&mut Ui),
+) -> Vec<u8> {
+    match format {
+        ImageFormat::Png => super::encode_png(&take_screenshot(options, app)),
+        ImageFormat::Svg => take_svg(options, alternative, app).into_bytes(),
+    }
+}
+
 /// Runs `app` as [`take_screenshot`] does, and returns the shapes of its last frame.
 pub fn lay_out(options: ScreenshotOptions, mut app: impl FnMut(&mut Ui)) -> Vec<ClippedShape> {
     let context = themed_context(options.theme);

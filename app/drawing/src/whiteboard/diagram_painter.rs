@@ -52,9 +52,10 @@ fn line_colour(palette: &Palette, style: ItemStyle) -> Color32 {
         ItemStyle::InTransition => palette.candidate,
         ItemStyle::Down => palette.down,
         ItemStyle::Violation => palette.broken,
-        ItemStyle::SeriesColour(number) | ItemStyle::PendingSeriesColour(number) => {
-            palette.series[usize::from(number) % palette.series.len()]
-        }
+        ItemStyle::Outlined => palette.text,
+        ItemStyle::SeriesColour(number)
+        | ItemStyle::PendingSeriesColour(number)
+        | ItemStyle::HollowSeriesColour(number) => palette.series[usize::from(number) % palette.series.len()],
         _ => palette.follower,
     }
 }
@@ -99,6 +100,10 @@ pub(super) struct DiagramPainter<'p, 'a> {
     pub label_obstacles: Vec<Rect>,
     /// The items that can be hovered or clicked. Later ones are on top.
     pub interactive_item_rects: Vec<(Rect, &'a DiagramItem)>,
+    /// The rectangles of those items that are round.
+    pub dots: Vec<Rect>,
+    /// Points along the arrows, from which a mark's label should keep its distance.
+    pub arrow_points: Vec<Pos2>,
     pub grips: Vec<Grip>,
 }
 
@@ -119,8 +124,24 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
             text_rects: Vec::new(),
             label_obstacles: Vec::new(),
             interactive_item_rects: Vec::new(),
+            dots: Vec::new(),
+            arrow_points: Vec::new(),
             grips: Vec::new(),
         }
+    }
+
+    /// Records a round item that can be hovered or clicked, and returns its rectangle.
+    pub fn add_dot(&mut self, centre: Pos2, diameter: f32, item: &'a DiagramItem) -> Rect {
+        let rect = Rect::from_center_size(centre, Vec2::splat(diameter));
+        self.dots.push(rect);
+        self.interactive_item_rects.push((rect, item));
+        rect
+    }
+
+    /// Keeps labels off a point on an arrow that is `width` points wide.
+    pub fn add_arrow_point(&mut self, point: Pos2, width: f32) {
+        self.arrow_points.push(point);
+        self.label_obstacles.push(Rect::from_center_size(point, Vec2::splat(width)));
     }
 
     /// Records where the item's grip goes, if it has a handle, and keeps labels away from there.
@@ -144,9 +165,10 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
     /// The colour of text inside a box of this style.
     pub fn text_colour_in_box(&self, style: ItemStyle) -> Color32 {
         match style {
-            ItemStyle::Leader | ItemStyle::InTransition | ItemStyle::SeriesColour(_) => {
-                self.painter.palette.text
-            }
+            ItemStyle::Leader
+            | ItemStyle::InTransition
+            | ItemStyle::SeriesColour(_)
+            | ItemStyle::HollowSeriesColour(_) => self.painter.palette.text,
             _ => self.text_colour(style),
         }
     }
@@ -301,9 +323,12 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
         let (palette, colour) = (self.painter.palette, self.line_colour(style));
         let rect = self.painter.round_to_pixels(rect);
         let fill = match style {
-            ItemStyle::Faint | ItemStyle::Pending | ItemStyle::PendingSeriesColour(_) | ItemStyle::Down => {
-                palette.canvas
-            }
+            ItemStyle::Faint
+            | ItemStyle::Pending
+            | ItemStyle::PendingSeriesColour(_)
+            | ItemStyle::HollowSeriesColour(_)
+            | ItemStyle::Outlined
+            | ItemStyle::Down => palette.canvas,
             ItemStyle::Violation => palette.broken_background,
             ItemStyle::Plain => blend_colours(colour, palette.canvas, 215),
             _ => blend_colours(colour, palette.canvas, 185),
@@ -317,7 +342,9 @@ impl<'p, 'a> DiagramPainter<'p, 'a> {
                 .painter
                 .stroke_dashed_rect(rect, Stroke::new(if self.is_figure { 1.0 } else { 2.0 }, colour)),
             ItemStyle::Pending => self.painter.stroke_dashed_rect(rect, Stroke::new(1.0, colour)),
-            ItemStyle::Violation => self.painter.stroke_rect(rect, 2, Stroke::new(2.0, colour)),
+            ItemStyle::Violation | ItemStyle::Outlined => {
+                self.painter.stroke_rect(rect, 2, Stroke::new(2.0, colour))
+            }
             _ => self.painter.stroke_rect(rect, 2, Stroke::new(1.0, colour)),
         }
     }

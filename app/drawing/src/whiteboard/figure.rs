@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use eframe::egui::emath::TSTransform;
 use eframe::egui::{Color32, Galley, Pos2, Rect, Shape, Ui, Vec2, pos2, vec2};
-use sim::view::HashRingView;
 use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Outline, Panel};
 
 use super::diagram_painter::{self, DiagramPainter};
@@ -36,6 +35,9 @@ pub(super) struct Figure {
     pub has_time_axis: bool,
     pub layer: CachedShapeLayer,
     pub items: Vec<(Rect, DiagramItem)>,
+    /// The rectangles of those items that are round.
+    pub dots: Vec<Rect>,
+    arrow_points: Vec<Pos2>,
     pub grips: Vec<Grip>,
     /// What a mark's badge and label should not cover.
     obstacles: Vec<Rect>,
@@ -50,14 +52,14 @@ pub(super) struct Figure {
     pub texts: Vec<Rect>,
     /// Small pieces of the lines that a mark's label should keep off.
     lines: Vec<Rect>,
-    /// A ring that is painted in every frame, and its place.
-    pub hash_ring: Option<(Rect, HashRingView)>,
 }
 
 impl Figure {
     pub fn drawing(&self) -> Drawing<'_> {
         Drawing {
             items: &self.items,
+            dots: &self.dots,
+            arrow_points: &self.arrow_points,
             obstacles: &self.obstacles,
             texts: &self.texts,
             lines: &self.lines,
@@ -202,12 +204,10 @@ fn assemble(
         lines,
         layer: CachedShapeLayer { shapes, text_rects, translation_since_layout: Vec2::ZERO },
         items,
+        dots: pen.dots.iter().map(place).collect(),
+        arrow_points: pen.arrow_points.iter().map(|point| *point * zoom + shift).collect(),
         grips: pen.grips.into_iter().map(|grip| grip.transformed(zoom, shift)).collect(),
         obstacles,
-        hash_ring: match diagram {
-            Diagram::Ring(ring) => Some((drawn.translate(shift), ring.clone())),
-            _ => None,
-        },
     }
 }
 

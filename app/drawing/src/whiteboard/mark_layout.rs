@@ -165,11 +165,9 @@ impl Space<'_> {
     }
 
     fn with_crowding(&self, place: Place) -> Place {
-        let is_speck = |rect: &&Rect| rect.size().max_elem() < 4.0;
-        let mut arrows = self.drawing.obstacles.iter().filter(is_speck);
         let problems = [
             self.drawing.lines.iter().any(|line| line.intersects(place.rect)),
-            arrows.any(|speck| speck.intersects(place.rect.expand(10.0))),
+            self.drawing.arrow_points.iter().any(|point| place.rect.expand(11.0).contains(*point)),
             self.texts.iter().any(|text| text.intersects(place.rect.expand2(vec2(20.0, -3.0)))),
         ];
         let count = problems.into_iter().filter(|is_present| *is_present).count();
@@ -327,6 +325,8 @@ mod tests {
         let obstacles = Vec::from_iter(items.iter().map(|(rect, _)| *rect));
         let texts = Vec::from_iter(obstacles.iter().map(|rect| rect.shrink(6.0)));
         let drawing = Drawing {
+            dots: &[],
+            arrow_points: &[],
             items,
             obstacles: &obstacles,
             texts: &texts,

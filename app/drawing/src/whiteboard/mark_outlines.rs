@@ -1,6 +1,6 @@
 //! Decides which lines surround the items that a mark points at.
 
-use eframe::egui::Rect;
+use eframe::egui::{Pos2, Rect};
 use run::pictures::scene::Mark;
 use sim::whiteboard::{DiagramItem, ItemStyle};
 
@@ -20,6 +20,9 @@ const MAX_FRAME_PADDING: f32 = 11.0;
 #[derive(Clone, Copy)]
 pub(super) struct Drawing<'a> {
     pub items: &'a [(Rect, DiagramItem)],
+    /// The rectangles of those items that are round.
+    pub dots: &'a [Rect],
+    pub arrow_points: &'a [Pos2],
     /// What a badge or a label should not cover.
     pub obstacles: &'a [Rect],
     /// The obstacles that a leader line must not cross either.
@@ -100,7 +103,7 @@ fn join_labels(parts: &[&(Rect, DiagramItem)], drawing: Drawing<'_>) -> Vec<Rect
             joined.push((*part, item));
             continue;
         };
-        let is_bar = drawing.has_time_axis && (rect.aspect_ratio() - 1.0).abs() >= 0.01;
+        let is_bar = drawing.has_time_axis && !drawing.dots.contains(rect);
         if !is_bar || has_text(*rect) || !has_text(*part) {
             *rect = rect.union(*part);
         }

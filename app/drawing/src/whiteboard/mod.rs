@@ -1,4 +1,5 @@
-//! Shows a lab's [`Whiteboard`](sim::whiteboard::Whiteboard) in the Overview tab, without knowing the lab.
+//! Shows a lab's [`Whiteboard`](sim::whiteboard::Whiteboard) in the Overview tab, and its state panels in tabs of their own,
+//! without knowing the lab.
 //!
 //! `panel_layout` arranges the panels, and each kind of diagram has a module that measures and draws it. The result is kept until
 //! the moment or the window changes. Whatever is too tall or too wide for the tab scrolls.
@@ -22,27 +23,27 @@ mod panel_view;
 mod placement;
 mod pointer;
 mod selection;
+mod state_view;
 mod still_panel;
 mod token_ring;
-pub mod views;
 
 use std::borrow::Cow;
 
-use actions::{Action, HandleDrag, OVERVIEW_TAB_ID, PictureId, Selection};
+use actions::{Action, HandleDrag, OVERVIEW_TAB_ID, PictureId};
 use eframe::egui::{Pos2, Rect, Role, ScrollArea, Sense, Ui, UiBuilder, Vec2, WidgetInfo, vec2};
 use run::Playback;
 use sim::whiteboard::Panel;
 
 use crate::canvas::labels::LabelCache;
-use crate::plot::chart_painter::ChartPainter;
 use crate::theme;
+use crate::widgets::view_tabs::{ViewTabs, header_height};
 use freshness::Freshness;
 use grips::Grips;
 use panel_layout::{CachedShapeLayer, LaidOutPanel, LayoutOptions, OmittedCaptions};
 pub use panel_view::PanelView;
 use pointer::WhiteboardInteraction;
+pub use state_view::{StateView, StateViewInputs};
 pub use still_panel::show_still_panel;
-use views::LabViewLayout as _;
 
 /// The preferred height, in points, of the Overview tab, including its header.
 pub const PREFERRED_WHITEBOARD_HEIGHT: f32 = 330.0;
@@ -142,13 +143,7 @@ impl OverviewTab {
 
     /// Paints the lab's overview diagrams at the current playback position, below a header with the tabs whose IDs are in `tabs`.
     /// Returns the actions that the user requested.
-    pub fn show(
-        &mut self,
-        ui: &mut Ui,
-        playback: &Playback,
-        tabs: &[&str],
-        selection: &Selection,
-    ) -> Vec<Action> {
+    pub fn show(&mut self, ui: &mut Ui, playback: &Playback, tabs: &[&str]) -> Vec<Action> {
         let (rect, _) = ui.allocate_exact_size(ui.available_size(), Sense::hover());
         let mut actions = Vec::new();
         self.text_rects.clear();
@@ -156,7 +151,7 @@ impl OverviewTab {
             return actions;
         }
         self.label_cache.begin_frame(ui.ctx());
-        let height = if tabs.is_empty() { PANELS_MARGIN.y } else { views::header_height(ui, tabs.len()) };
+        let height = if tabs.is_empty() { PANELS_MARGIN.y } else { header_height(ui, tabs.len()) };
         let head = rect.with_max_y(rect.top() + height);
         let body = rect
             .with_min_y(head.bottom())
@@ -166,17 +161,17 @@ impl OverviewTab {
             if !tabs.is_empty() {
                 let has_one_panel = self.presentation.has_one_panel;
                 let shown = self.panels.first().filter(|_| has_one_panel);
-                let menu = views::ViewTabs {
+                let menu = ViewTabs {
                     active_picture: shown.map(|panel| (PictureId(self.shown_panel), &*panel.title)),
                     pictures_of: has_one_panel.then_some(playback),
-                    ..views::ViewTabs::new(playback.lab().names(), tabs, OVERVIEW_TAB_ID)
+                    ..ViewTabs::new(playback.lab().names(), tabs, OVERVIEW_TAB_ID)
                 };
                 menu.show(ui, head, "", &mut actions);
             }
             let mut inside = ui.new_child(UiBuilder::new().max_rect(body).id_salt("whiteboard"));
             ScrollArea::vertical().min_scrolled_height(0.0).auto_shrink(false).show(&mut inside, |ui| {
                 let (area, _) = ui.allocate_exact_size(self.whiteboard_size, Sense::hover());
-                self.show_panels(ui, area.min, (playback, selection), &mut actions);
+                self.show_panels(ui, area.min, playback, &mut actions);
             });
         }
         self.interaction.show_command_prompt(ui, playback, &mut actions);
@@ -261,13 +256,7 @@ impl OverviewTab {
             && words as f32 * MIN_AREA_PER_WORD <= view_size.x * view_size.y
     }
 
-    fn show_panels(
-        &mut self,
-        ui: &mut Ui,
-        top_left: Pos2,
-        (playback, selection): (&Playback, &Selection),
-        actions: &mut Vec<Action>,
-    ) {
+    fn show_panels(&mut self, ui: &mut Ui, top_left: Pos2, playback: &Playback, actions: &mut Vec<Action>) {
         for (index, panel) in self.panels.iter_mut().enumerate() {
             self.text_rects.extend(paint_layer(ui, &mut panel.caption_layer, top_left));
             let view = panel.diagram_viewport.translate(top_left.to_vec2());
@@ -281,12 +270,6 @@ impl OverviewTab {
                 ui.ctx().accesskit_node_builder(response.id, |node| {
                     node.set_description(&*panel.accessible_description)
                 });
-                if let Some(ring) = &panel.hash_ring {
-                    let mut paint =
-                        ChartPainter::new(ui.painter().clone(), theme::palette(ui), &mut self.label_cache);
-                    views::ring::HashRingLayout::new(place, ring, Vec2::ZERO).paint(&mut paint, selection);
-                    paint.flush_shapes();
-                }
                 let texts = paint_layer(ui, &mut panel.diagram_layer, place.min);
                 self.text_rects.extend(texts.filter(|text| view.expand(2.0).contains_rect(*text)));
                 let shows_value = |text: &str| {

@@ -12,7 +12,6 @@ use std::sync::Arc;
 use eframe::egui::emath::TSTransform;
 use eframe::egui::epaint::{TessellationOptions, Tessellator};
 use eframe::egui::{Color32, Galley, Mesh, Painter, Pos2, Rect, Shape, Ui, Vec2, pos2, vec2};
-use sim::view::HashRingView;
 use sim::whiteboard::{Diagram, DiagramItem, GraphLayout, ItemStyle, Panel};
 
 use super::diagram_painter::{self, DiagramPainter};
@@ -23,7 +22,6 @@ use super::{
 use crate::canvas::labels::LabelCache;
 use crate::plot::chart_painter::ChartPainter;
 use crate::theme::{self, FontWeight, TextSize};
-use crate::whiteboard::views;
 
 /// The gap between two panels.
 const PANEL_GAP: Vec2 = vec2(24.0, 12.0);
@@ -68,9 +66,6 @@ pub(super) struct LaidOutPanel {
     pub interactive_item_rects: Vec<(Rect, DiagramItem)>,
     /// The grips of the diagram's items, relative to its top-left corner.
     pub grips: Vec<Grip>,
-    /// The panel's diagram, if it is a hash ring. A ring is not cached in `diagram_layer`, but painted in every frame by
-    /// [`views::ring`].
-    pub hash_ring: Option<HashRingView>,
 }
 
 impl LaidOutPanel {
@@ -201,7 +196,7 @@ pub(super) fn lay_out_panels(
 /// The largest zoom, up to `max_zoom`, at which a diagram has all the space that it wants within `room`.
 fn zoom_to_fill(pen: &mut DiagramPainter<'_, '_>, diagram: &Diagram, room: Vec2, max_zoom: f32) -> f32 {
     // These fill any space by themselves.
-    if matches!(diagram, Diagram::Chart(_) | Diagram::Ring(_) | Diagram::MeterBars(_)) {
+    if matches!(diagram, Diagram::Chart(_) | Diagram::MeterBars(_)) {
         return 1.0;
     }
     let fits = |zoom: &f32| {
@@ -261,12 +256,9 @@ fn lay_out_panel<'a>(
         text_rects: pen.text_rects,
         translation_since_layout: Vec2::ZERO,
     };
-    let hash_ring =
-        if let Diagram::Ring(hash_ring) = &panel.diagram { Some(hash_ring.clone()) } else { None };
     LaidOutPanel {
         id: panel.id.clone(),
         grips: pen.grips.into_iter().map(|grip| grip.transformed(zoom, Vec2::ZERO)).collect(),
-        hash_ring,
         needed_width: needed_width(&panel.diagram, size_hint),
         zoom,
         title: panel.title.clone(),
@@ -332,15 +324,11 @@ fn contents_size_hint(pen: &mut DiagramPainter<'_, '_>, diagram: &Diagram, width
         Diagram::Lanes(lanes) => lanes::size_hint(pen, lanes, width),
         Diagram::Graph(graph) => graph::size_hint(pen, graph, width),
         Diagram::MeterBars(meters) => meters::size_hint(pen, meters, width),
-        Diagram::Ring(ring) => DiagramSizeHint {
-            min_size: vec2(340.0, views::ring::preferred_height(ring)),
-            preferred_width: 420.0,
-        },
         Diagram::TokenRing(_) => token_ring::SIZE_HINT,
         Diagram::Brackets(sets) => brackets::size_hint(sets),
         Diagram::Frames(all) => frames::size_hint(pen, all, width),
         Diagram::NestedSets(sets) => run::on_demand::call(|| nested_sets::size_hint(pen, sets, width)),
-        _ => chart::CHART_SIZE_HINT,
+        Diagram::Chart(_) => chart::CHART_SIZE_HINT,
     }
 }
 
@@ -366,7 +354,6 @@ fn draw_contents<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, diagram: &'a 
         Diagram::Brackets(sets) => run::on_demand::call(|| brackets::draw(pen, rect, sets)),
         Diagram::Frames(all) => frames::draw(pen, rect, all),
         Diagram::NestedSets(sets) => run::on_demand::call(|| nested_sets::draw(pen, rect, sets)),
-        _ => {}
     }
 }
 

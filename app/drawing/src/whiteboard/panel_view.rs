@@ -1,6 +1,6 @@
 //! Shows one of a lab's panels as the figure of a scene: large, centred, and with the scene's marks on its items.
 
-use actions::{Action, HandleDrag, Selection};
+use actions::{Action, HandleDrag};
 use eframe::egui::{
     Align2, Rect, Role, ScrollArea, Sense, StrokeKind, Ui, UiBuilder, Vec2, WidgetInfo, vec2,
 };
@@ -17,7 +17,6 @@ use super::mark_outlines::{Line, MarkOutline};
 use super::nested_sets;
 use super::placement::Placement;
 use super::pointer::WhiteboardInteraction;
-use super::views::{self, LabViewLayout as _};
 use crate::canvas::labels::LabelCache;
 use crate::plot::chart_painter::ChartPainter;
 use crate::theme;
@@ -73,7 +72,6 @@ impl PanelView {
         playback: &Playback,
         spec: &PanelSpec,
         marks: &[Mark],
-        selection: &Selection,
     ) -> Vec<Action> {
         let mut actions = Vec::new();
         if !rect.is_positive() {
@@ -92,13 +90,6 @@ impl PanelView {
             response.widget_info(|| WidgetInfo::labeled(Role::Image, true, &figure.title));
             ui.ctx().accesskit_node_builder(response.id, |node| node.set_description(&*figure.description));
 
-            if let Some((area, ring)) = &figure.hash_ring {
-                let mut painter =
-                    ChartPainter::new(ui.painter().clone(), theme::palette(ui), &mut self.label_cache);
-                views::ring::HashRingLayout::new(area.translate(place.min.to_vec2()), ring, Vec2::ZERO)
-                    .paint(&mut painter, selection);
-                painter.flush_shapes();
-            }
             _ = super::paint_layer(ui, &mut figure.layer, place.min);
 
             crate::widgets::pointing::offer_items(
@@ -107,7 +98,7 @@ impl PanelView {
                 &figure.texts,
                 &figure.set_frames,
                 place.min.to_vec2(),
-                figure.is_table,
+                &figure.dots,
             );
             self.interaction.handle_panel_input(ui, &response, &figure.items, playback, &mut actions);
             self.show_marks(ui, place.min.to_vec2(), &mut actions);
@@ -188,6 +179,7 @@ impl PanelView {
 
             for MarkOutline { rect, line } in &placed.outlines {
                 let set = self.figure.set_frames.iter().find(|(heading, _)| rect.contains_rect(*heading));
+                let is_round = self.figure.dots.contains(rect);
                 let rect = rect.translate(offset);
                 if ui.rect_contains_pointer(rect.expand(1.0)) {
                     marks::light(ui.ctx(), mark.index);
@@ -204,8 +196,6 @@ impl PanelView {
                     continue;
                 }
 
-                // Outside a table, square items are dots and tokens, which are round.
-                let is_round = !self.figure.is_table && (rect.aspect_ratio() - 1.0).abs() < 0.01;
                 let (rect, radius) = match line {
                     Line::Frame if marks::lit(ui.ctx()) != Some(mark.index) => continue,
                     Line::Frame => (rect.shrink(1.0), 9.0),
@@ -266,14 +256,7 @@ mod tests {
                 return ui.ctx().request_repaint();
             }
             let rect = Rect::from_min_size(Pos2::ZERO, size);
-            actions.extend(view.show(
-                ui,
-                rect,
-                &playback,
-                &spec,
-                std::slice::from_ref(&mark),
-                &Selection::None,
-            ));
+            actions.extend(view.show(ui, rect, &playback, &spec, std::slice::from_ref(&mark)));
         };
         let mut harness =
             Harness::builder().with_size(size).build_ui_state(show, (PanelView::default(), Vec::new()));
@@ -304,8 +287,10 @@ mod tests {
             harness.drop_at(at);
             harness.run();
         }
-        let expected =
-            [Action::Seek(chosen_mark().moment.unwrap()), Action::Select(Selection::Actor(proposer))];
+        let expected = [
+            Action::Seek(chosen_mark().moment.unwrap()),
+            Action::Select(actions::Selection::Actor(proposer)),
+        ];
         assert_eq!(harness.state().1, expected);
     }
 

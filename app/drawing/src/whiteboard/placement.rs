@@ -137,10 +137,7 @@ fn transpose(table: &Grid) -> Option<Grid> {
 pub(super) fn fills_its_room(diagram: &Diagram) -> bool {
     match diagram {
         Diagram::Frames(frames) => frames.iter().any(|frame| fills_its_room(&frame.diagram)),
-        _ => matches!(
-            diagram,
-            Diagram::Lanes(_) | Diagram::Chart(_) | Diagram::Ring(_) | Diagram::TokenRing(_)
-        ),
+        _ => matches!(diagram, Diagram::Lanes(_) | Diagram::Chart(_) | Diagram::TokenRing(_)),
     }
 }
 

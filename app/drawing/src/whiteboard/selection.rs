@@ -12,7 +12,7 @@ pub(super) fn period_of(panel: &Panel) -> Option<(f64, f64)> {
     match &panel.diagram {
         Diagram::Lanes(lanes) if lanes.axis_caption.is_some() => None,
         Diagram::Lanes(lanes) => Some((lanes.start_time.seconds(), lanes.end_time.seconds())),
-        Diagram::Chart(chart) if chart.x_axis.label.starts_with("time") => chart.x_axis.range.or_else(|| {
+        Diagram::Chart(chart) if chart.x_axis.is_time => chart.x_axis.range.or_else(|| {
             let times = chart.series.iter().flat_map(|series| &series.points).map(|point| point.0);
             times.clone().reduce(f64::min).zip(times.reduce(f64::max))
         }),

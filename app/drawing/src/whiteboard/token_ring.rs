@@ -90,8 +90,8 @@ pub(super) fn draw<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, ring: &'a T
     } else {
         draw_ticks(pen, circle, &ring.tokens);
     }
-    match &ring.keys[..] {
-        [key] => draw_walk(pen, circle, key, &ring.tokens),
+    match ring.keys.first() {
+        Some(key) if ring.shows_walk => draw_walk(pen, circle, key, &ring.tokens),
         // Beside a grip, the arrow would seem to say which way to drag.
         _ if has_labels && !pen.invites_drag => draw_direction(pen, circle, &ring.tokens),
         _ => {}
@@ -132,8 +132,6 @@ fn draw_keys<'a>(
 /// Draws the arc that ends at each token, in the colour of its owner.
 fn draw_arcs(pen: &mut DiagramPainter<'_, '_>, circle: Circle, ring: &TokenRing) {
     let tokens = &ring.tokens;
-    // A ring with a single key is about the walk from that key, and not about who owns the arcs.
-    let is_walk = ring.keys.len() == 1;
 
     for (index, token) in tokens.iter().enumerate() {
         let mut clockwise = tokens.iter().cycle().skip(index).take(tokens.len());
@@ -144,11 +142,11 @@ fn draw_arcs(pen: &mut DiagramPainter<'_, '_>, circle: Circle, ring: &TokenRing)
             None => turn_of(tokens[tokens.len() - 1].position) - 1.0,
         };
 
-        let style = if is_walk { ItemStyle::Faint } else { owner.item.style };
+        let style = if ring.shows_walk { ItemStyle::Faint } else { owner.item.style };
         let colour = server_colour(pen, style);
         let holds_key =
             ring.keys.iter().any(|key| (end - turn_of(key.position)).rem_euclid(1.0) < end - start);
-        let stroke = if token.change != TokenChange::Unchanged && holds_key && !is_walk {
+        let stroke = if token.change != TokenChange::Unchanged && holds_key && !ring.shows_walk {
             Stroke::new(CHANGED_ARC_WIDTH, colour)
         } else {
             Stroke::new(ARC_WIDTH, blend_colours(colour, pen.painter.palette.canvas, 130))
@@ -221,8 +219,7 @@ fn draw_tokens<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, tokens: &'a
             ink,
             2.0 * TOKEN_RADIUS,
         );
-        pen.interactive_item_rects
-            .push((Rect::from_center_size(centre, Vec2::splat(2.0 * TOKEN_RADIUS)), &token.item));
+        pen.add_dot(centre, 2.0 * TOKEN_RADIUS, &token.item);
         pen.add_grip(&token.item, centre, Track::Circle { centre: circle.centre });
     }
 }
@@ -361,7 +358,7 @@ fn draw_key<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, key: &'a RingK
     let dot = circle.point(turn, 0.0);
     if key.item.text.is_empty() {
         draw_dot(pen, dot);
-        pen.interactive_item_rects.push((Rect::from_center_size(dot, Vec2::splat(9.0)), &key.item));
+        pen.add_dot(dot, 9.0, &key.item);
         return;
     }
 
@@ -376,9 +373,10 @@ fn draw_key<'a>(pen: &mut DiagramPainter<'_, 'a>, circle: Circle, key: &'a RingK
     }
     draw_dot(pen, dot);
 
-    let area =
-        place.map_or(Rect::from_center_size(dot, Vec2::splat(9.0)), |place| place.expand2(vec2(2.0, 0.5)));
-    pen.interactive_item_rects.push((area, &key.item));
+    match place {
+        Some(place) => pen.interactive_item_rects.push((place.expand2(vec2(2.0, 0.5)), &key.item)),
+        None => _ = pen.add_dot(dot, 9.0, &key.item),
+    }
 }
 
 /// Draws a key's name at the end of `place` that is nearer to its dot, and its caption in any room that remains.

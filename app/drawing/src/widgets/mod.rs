@@ -18,7 +18,7 @@ mod row;
 mod scroll;
 mod search_result;
 pub mod tree;
-pub(crate) mod view_tabs;
+pub mod view_tabs;
 
 pub use button::{
     Button, dropdown_button, icon_button, primary_button, round_button, search_button, secondary_button,

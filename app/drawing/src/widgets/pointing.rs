@@ -106,27 +106,24 @@ pub(crate) fn clear_of_text(rect: Rect, texts: &[Rect]) -> Rect {
     touching.fold(rect, |rect, text| rect.union(text.expand2(Vec2::new(TEXT_MARGIN, 0.0))))
 }
 
-/// Offers a panel's items, whose rectangles and texts are relative to `offset`. `sets` has the heading and the frame of each nested set.
+/// Offers a panel's items, whose rectangles and texts are relative to `offset`. `sets` has the heading and the frame of each nested set,
+/// and `dots` the items that are round.
 pub(crate) fn offer_items(
     ui: &Ui,
     items: &[(Rect, DiagramItem)],
     texts: &[Rect],
     sets: &[(Rect, Rect)],
     offset: Vec2,
-    is_table: bool,
+    dots: &[Rect],
 ) {
-    let outline = |rect: Rect| {
-        // Outside a table, square items are dots and tokens, which are round.
-        let is_round = !is_table && (rect.aspect_ratio() - 1.0).abs() < 0.01;
-        if is_round { Outline::round(rect.expand(3.0)) } else { Outline::Box(rect, 2.0) }
-    };
     offer(ui, |target| {
         let selected = items.iter().filter(|(_, item)| target.selects(item));
         Vec::from_iter(selected.map(|(rect, _)| match sets.iter().find(|(heading, _)| heading == rect) {
             Some((_, frame)) => {
                 Outline::Frame { frame: frame.translate(offset), heading: rect.translate(offset) }
             }
-            None => outline(clear_of_text(*rect, texts).translate(offset)),
+            None if dots.contains(rect) => Outline::round(rect.translate(offset).expand(3.0)),
+            None => Outline::Box(clear_of_text(*rect, texts).translate(offset), 2.0),
         }))
     });
 }

@@ -8,9 +8,9 @@ use ::run::report::JSON_SCHEMA_VERSION;
 use actions::number_format::format_number;
 use console::{CliError, Console, Table, atomic_write, truncate_for_error_message};
 use drawing::canvas::labels::LabelCache;
-use drawing::plot::svg::chart_to_svg_with_sources;
 use drawing::plot::titles::CurveTitles;
 use drawing::raster::{self, ScreenshotOptions};
+use drawing::raster::{ImageFormat, TextAlternative};
 use drawing::theme::{self, Palette};
 use eframe::egui::{Theme, Vec2};
 use serde_json::{Value, json};
@@ -49,26 +49,20 @@ pub(crate) fn run_figure_command(args: &FigureArgs, out: &mut Console<'_>) -> Re
         let (titles, sources) =
             (CurveTitles::new(lab, figure, &curves), reference_curve_data_sources(lab, figure));
         let (chart, sources) = titles.rename_curves_for_display(figure_chart(figure, &curves), &sources);
-        let file = match ending {
-            ImageFormat::Svg => {
-                chart_to_svg_with_sources(&chart, FIGURE_IMAGE_SIZE, palette, &sources).into_bytes()
-            }
-            ImageFormat::Png => {
-                let theme = if palette.dark { Theme::Dark } else { Theme::Light };
-                let size =
-                    FIGURE_IMAGE_SIZE + Vec2::new(2.0 * FIGURE_MARGIN, LEGEND_HEIGHT + 2.0 * FIGURE_MARGIN);
-                let mut labels = LabelCache::default();
-                let shot = ScreenshotOptions { size, scale: 2.0, theme, ..ScreenshotOptions::default() };
-                let image = raster::take_screenshot(shot, |ui| {
-                    labels.begin_frame(ui.ctx());
-                    theme::canvas_background_frame(ui).inner_margin(FIGURE_MARGIN).show(ui, |ui| {
-                        ui.set_min_size(ui.available_size());
-                        chart.show_with_sources(ui, &mut labels, FIGURE_IMAGE_SIZE.y, &sources);
-                    });
-                });
-                raster::encode_png(&image)
-            }
-        };
+
+        let theme = if palette.dark { Theme::Dark } else { Theme::Light };
+        let size = FIGURE_IMAGE_SIZE + Vec2::new(2.0 * FIGURE_MARGIN, LEGEND_HEIGHT + 2.0 * FIGURE_MARGIN);
+        let shot = ScreenshotOptions { size, scale: 2.0, theme, ..ScreenshotOptions::default() };
+        let alternative =
+            TextAlternative { title: figure.title.to_owned(), description: figure.source.to_owned() };
+        let mut labels = LabelCache::default();
+        let file = raster::image_file(ending, shot, &alternative, |ui| {
+            labels.begin_frame(ui.ctx());
+            theme::canvas_background_frame(ui).inner_margin(FIGURE_MARGIN).show(ui, |ui| {
+                ui.set_min_size(ui.available_size());
+                chart.show_with_sources(ui, &mut labels, FIGURE_IMAGE_SIZE.y, &sources);
+            });
+        });
         atomic_write::write_atomically(path, file)?;
     }
     if args.json {
@@ -82,12 +76,6 @@ pub(crate) fn run_figure_command(args: &FigureArgs, out: &mut Console<'_>) -> Re
         ))?;
     }
     Ok(if figures.computation().is_done() { EXIT_OK } else { EXIT_INCONCLUSIVE })
-}
-
-#[derive(Clone, Copy)]
-enum ImageFormat {
-    Svg,
-    Png,
 }
 
 /// Returns the image format that the output file's extension selects, or `None` if there is no output file. Fails unless the

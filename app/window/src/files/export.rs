@@ -1,16 +1,15 @@
-//! Exports part of a run as a file. SVG uses the app's colours, PNG is rendered by the app's timeline widget, and the other
-//! formats come straight from [`run::format::export`].
+//! Exports part of a run as a file. The timeline draws the images, and the other formats come from
+//! [`run::format::export`].
 
 use actions::causal_filter::CausalFilter;
 use actions::{ExportRequest, Selection};
-use drawing::raster::{self, ScreenshotOptions, TextAlternative};
-use drawing::theme::{self, Palette};
+use drawing::raster::{self, ImageFormat, ScreenshotOptions, TextAlternative};
+use drawing::theme::{self};
 use drawing::timeline::{self, Timeline};
-use eframe::egui::{Color32, Frame, Theme, vec2};
+use eframe::egui::{Frame, Theme, vec2};
 use run::Run;
-use run::format::export::svg::{DiagramStyle, Rgb};
 use run::format::export::{
-    ExportFormat, ExportSelection, ExportSource, TimeRange, mermaid, perfetto, shiviz, svg,
+    ExportFormat, ExportSelection, ExportSource, TimeRange, mermaid, perfetto, shiviz,
 };
 use run::pictures::scene::FigureContent;
 use sim::{RunPosition, TimelineData};
@@ -21,8 +20,8 @@ use state::storage::saved_state::ThemeChoice;
 const IMAGE_WIDTH_POINTS: f32 = 1280.0;
 /// Pixels per point in PNG exports.
 const PNG_PIXELS_PER_POINT: f32 = 2.0;
-/// The maximum height of a PNG export, in points. Taller images could exhaust memory.
-const MAX_PNG_HEIGHT_POINTS: f32 = 4_000.0;
+/// The maximum height of an image, in points. Taller images could exhaust memory.
+const MAX_IMAGE_HEIGHT_POINTS: f32 = 4_000.0;
 
 /// The title of an export, such as `Raft, seed 7`.
 pub fn title_for_export(run: &Run) -> String {
@@ -40,10 +39,8 @@ pub fn render_export(
     theme: Theme,
 ) -> Result<Vec<u8>, String> {
     let text = match format {
-        ExportFormat::Svg => {
-            svg::export_svg(source, selection, &svg_diagram_style(Palette::for_theme(theme == Theme::Dark)))
-        }
-        ExportFormat::Png => return render_timeline_png(source, selection, theme),
+        ExportFormat::Svg => return render_timeline(source, selection, ImageFormat::Svg, theme),
+        ExportFormat::Png => return render_timeline(source, selection, ImageFormat::Png, theme),
         ExportFormat::Shiviz => shiviz::export_shiviz(source, selection),
         ExportFormat::Perfetto => perfetto::export_perfetto(source, selection),
         ExportFormat::Mermaid => mermaid::export_mermaid(source, selection),
@@ -138,28 +135,12 @@ pub(crate) fn why_there_is_no_scene(state: &State) -> String {
     reason.to_owned()
 }
 
-fn svg_diagram_style(palette: &Palette) -> DiagramStyle {
-    let rgb = |colour: Color32| -> Rgb { [colour.r(), colour.g(), colour.b()] };
-    DiagramStyle {
-        width: f64::from(IMAGE_WIDTH_POINTS),
-        ground: rgb(palette.canvas),
-        text: rgb(palette.text),
-        soft: rgb(palette.soft),
-        hairline: rgb(palette.hairline),
-        leader: rgb(palette.leader),
-        candidate: rgb(palette.candidate),
-        follower: rgb(palette.follower),
-        down: rgb(palette.down),
-        broken: rgb(palette.broken),
-        broken_ground: rgb(palette.broken_background),
-    }
-}
-
-/// Renders the selected part of a run as a PNG image of the app's timeline (its space-time diagram), without the rest of the
+/// Renders the selected part of a run as an image of the app's timeline (its space-time diagram), without the rest of the
 /// window.
-fn render_timeline_png(
+fn render_timeline(
     source: &ExportSource<'_>,
     selection: &ExportSelection,
+    format: ImageFormat,
     theme: Theme,
 ) -> Result<Vec<u8>, String> {
     let story = &source.trace.timeline;
@@ -176,7 +157,7 @@ fn render_timeline_png(
         return Err("there is nothing to draw, because none of the selected nodes or clients is in this run"
             .to_owned());
     }
-    let size = vec2(IMAGE_WIDTH_POINTS, timeline::preferred_height(story).min(MAX_PNG_HEIGHT_POINTS));
+    let size = vec2(IMAGE_WIDTH_POINTS, timeline::preferred_height(story).min(MAX_IMAGE_HEIGHT_POINTS));
     let shown = timeline::TimelineInputs {
         proof: source.proof,
         broken_at: source.broken_at,
@@ -192,15 +173,14 @@ fn render_timeline_png(
     };
     let mut timeline = Timeline::default();
     timeline.set_display_names(source.trace.names());
-    let image = raster::take_screenshot(
-        ScreenshotOptions { size, scale: PNG_PIXELS_PER_POINT, theme, frames: 3 },
-        |ui| {
-            let ground = Frame::new().fill(theme::palette(ui).canvas);
-            ground.show(ui, |ui| {
-                timeline.zoom_to_range(&shown, selection.from, selection.to);
-                timeline.show(ui, shown);
-            });
-        },
-    );
-    Ok(raster::encode_png(&image))
+
+    let options = ScreenshotOptions { size, scale: PNG_PIXELS_PER_POINT, theme, frames: 3 };
+    let description = format!("A space-time diagram from {} to {}.", selection.from, selection.to);
+    let alternative = TextAlternative { title: source.title.to_owned(), description };
+    Ok(raster::image_file(format, options, &alternative, |ui| {
+        Frame::new().fill(theme::palette(ui).canvas).show(ui, |ui| {
+            timeline.zoom_to_range(&shown, selection.from, selection.to);
+            timeline.show(ui, shown);
+        });
+    }))
 }

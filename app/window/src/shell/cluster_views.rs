@@ -4,8 +4,7 @@
 use actions::{Action, MESSAGES_TAB_ID, RULES_TAB_ID};
 use drawing::plot::time_series::{self, TimeSeriesPanel};
 use drawing::timeline::{self, Timeline};
-use drawing::whiteboard::views::{self, LabViewPanel};
-use drawing::whiteboard::{self, OverviewTab, Presentation};
+use drawing::whiteboard::{self, OverviewTab, Presentation, StateView, StateViewInputs};
 use eframe::egui::Ui;
 use run::{LiveVerdict, Playback};
 use sim::{OperationId, Time};
@@ -17,7 +16,7 @@ use crate::panels::workbench::rules::RulesTab;
 /// The state of the widgets under the canvas.
 #[derive(Default)]
 pub struct WidgetsBelowCanvas {
-    lab_view_panel: LabViewPanel,
+    state_view: StateView,
     overview_tab: OverviewTab,
     messages_tab: MessagesTab,
     rules_tab: RulesTab,
@@ -49,6 +48,7 @@ impl WidgetsBelowCanvas {
     pub fn reset_timeline(&mut self) {
         self.timeline = Timeline::default();
         self.overview_tab = OverviewTab::default();
+        self.state_view = StateView::default();
     }
 
     /// Synchronises the timeline's visible time range with shareable URLs. A range from a newly opened URL is applied to this
@@ -75,7 +75,7 @@ impl WidgetsBelowCanvas {
 /// the charts. Returns zero if no tab is shown.
 pub fn preferred_lab_view_height(state: &State) -> f32 {
     match state.active_lab_view() {
-        Some(strip) => views::preferred_panel_height(strip),
+        Some(strip) => StateView::preferred_height(strip),
         None if state.is_overview_shown()
             || [MESSAGES_TAB_ID, RULES_TAB_ID].contains(&state.active_view_id()) =>
         {
@@ -111,17 +111,18 @@ pub(crate) fn view_ui(
     actions: &mut Vec<Action>,
 ) {
     let pictures_of = state.run_with_separate_pictures();
-    widgets.lab_view_panel.set_display_names(state.lab().names());
     let large_ring = state
         .active_lab_view()
         .and_then(|view| drawing::whiteboard::larger_picture_of(view, &state.playback));
     if let Some(strip) = state.active_lab_view().filter(|_| large_ring.is_none()) {
-        let version_word = state.lab().about().version;
-        let shown = views::LabViewPanelInputs {
+        let inputs = StateViewInputs {
+            state: strip,
+            playback: &state.playback,
             tabs,
-            ..views::LabViewPanelInputs::without_tabs(strip, &state.selection, version_word)
+            lists_pictures: pictures_of.is_some(),
+            selection: &state.selection,
         };
-        actions.extend(widgets.lab_view_panel.show_listing_pictures(ui, shown, pictures_of));
+        actions.extend(widgets.state_view.show(ui, inputs));
     } else if state.is_overview_shown() || large_ring.is_some() {
         widgets.overview_tab.presentation = Presentation {
             has_one_panel: pictures_of.is_some() || large_ring.is_some(),
@@ -134,7 +135,7 @@ pub(crate) fn view_ui(
         state.story_values().clone_into(&mut widgets.overview_tab.highlighted_values);
         widgets.overview_tab.has_grips =
             state.allows_free_dragging() && !drawing::raster::is_export(ui.ctx());
-        actions.extend(widgets.overview_tab.show(ui, &state.playback, tabs, &state.selection));
+        actions.extend(widgets.overview_tab.show(ui, &state.playback, tabs));
         if let Some(drag) = widgets.overview_tab.take_drag() {
             actions.push(Action::Drag(drag));
         }
@@ -179,7 +180,7 @@ pub(crate) fn compared_picture_ui(
         ..Presentation::default()
     });
     tab.request_panel(state.chosen_extra_picture(), state.assignment_panel());
-    actions.extend(tab.show(ui, playback, &[], &state.selection));
+    actions.extend(tab.show(ui, playback, &[]));
     widgets.timeline.picture_period = tab.period;
     Presentation { chosen_panel: Some(tab.shown_panel), period: tab.period, ..tab.presentation }
 }

@@ -6,8 +6,8 @@ use actions::within::Within;
 use actions::{Action, MESSAGES_TAB_ID, RULES_TAB_ID, SidePanelTab};
 use drawing::theme::{self, spacing};
 use drawing::timeline;
-use drawing::whiteboard::views::ViewTabs;
 use drawing::widgets;
+use drawing::widgets::view_tabs::ViewTabs;
 use eframe::egui::{self, Align, CentralPanel, Frame, Layout, Margin, Panel, Rect, Ui, pos2, vec2};
 use state::State;
 

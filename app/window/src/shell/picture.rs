@@ -85,10 +85,7 @@ impl App {
 
         let window = self.begin_picture();
         let paint = |ui: &mut Ui| self.picture_ui(ui, subject);
-        let file = match format {
-            ImageFormat::Png => raster::encode_png(&raster::take_screenshot(shot, paint)),
-            ImageFormat::Svg => raster::take_svg(shot, &alternative, paint).into_bytes(),
-        };
+        let file = raster::image_file(format, shot, &alternative, paint);
         self.panel_states = window;
         Ok(file)
     }

@@ -86,7 +86,7 @@ impl<'a> ChartTimeWindow<'a> {
 
     /// Returns a chart with no curves yet, whose x-axis covers this time window and whose y-axis is labelled `unit`.
     pub fn empty_chart(&self, unit: &'static str) -> Chart {
-        let mut chart = Chart::new("time (s)", unit);
+        let mut chart = Chart::over_time(unit);
         chart.x_axis.range = Some((self.starts_at.seconds(), self.trace_so_far.now().seconds().max(2.0)));
         chart
     }

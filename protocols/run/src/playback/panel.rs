@@ -40,7 +40,6 @@ impl Playback {
             Diagram::Grid(grid) => grid.rows.iter().all(|row| row.cells.iter().all(Option::is_none)),
             Diagram::Chart(chart) => chart.series.iter().all(|series| series.points.is_empty()),
             Diagram::Lanes(_) => !has_content(&panel),
-            Diagram::Ring(_) => false,
             other => other.items().is_empty(),
         })
     }

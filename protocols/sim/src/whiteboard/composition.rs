@@ -7,7 +7,7 @@ use super::{Diagram, DiagramItem};
 pub struct Frame {
     /// The line above the diagram.
     pub caption: DiagramItem,
-    /// Any kind of diagram other than more frames or a [`Diagram::Ring`].
+    /// Any kind of diagram other than more frames.
     pub diagram: Diagram,
 }
 

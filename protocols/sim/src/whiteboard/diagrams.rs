@@ -216,6 +216,13 @@ impl Chart {
         Self { x_axis: axis(x), y_axis: axis(y), ..Self::default() }
     }
 
+    /// An empty chart whose horizontal axis is the run's time.
+    pub fn over_time(y: &'static str) -> Self {
+        let mut chart = Self::new("time (s)", y);
+        chart.x_axis.is_time = true;
+        chart
+    }
+
     /// Adds a curve.
     pub fn add_curve(&mut self, label: DiagramItem, style: SeriesStyle, points: Vec<(f64, f64)>) {
         self.series.push(Series { label, style, points });
@@ -231,6 +238,8 @@ pub struct Axis {
     pub range: Option<(f64, f64)>,
     /// Whether the axis has a logarithmic scale.
     pub log: bool,
+    /// Whether the values are the run's time, in seconds.
+    pub is_time: bool,
 }
 
 /// A curve in a [`Chart`].
@@ -310,7 +319,6 @@ impl Diagram {
                     items.extend(meter.segments.iter().map(|(_, item)| item));
                 }
             }
-            Diagram::Ring(_) => {}
             Diagram::Brackets(brackets) => {
                 items.extend(&brackets.cells);
                 for bracket in [&brackets.upper, &brackets.lower] {

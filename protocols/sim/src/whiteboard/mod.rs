@@ -8,6 +8,7 @@ mod brackets;
 mod composition;
 mod diagrams;
 mod handle;
+mod hash_ring;
 mod message_arrows;
 mod partitions;
 mod request;
@@ -26,7 +27,6 @@ pub use token_ring::{RingKey, RingToken, TokenChange, TokenRing};
 pub use trace_so_far::{TraceSoFar, Violation};
 
 use crate::ids::{ActorId, EventId, MessageId};
-use crate::view::HashRingView;
 
 /// A lab's diagram of its current state. Its panels are side by side if they fit, and stacked otherwise.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -115,9 +115,7 @@ pub enum Diagram {
     Chart(Chart),
     /// Horizontal bars that fill up to a limit. They suit connection counts, queue lengths or balances.
     MeterBars(Vec<MeterBar>),
-    /// A consistent-hashing ring.
-    Ring(HashRingView),
-    /// A large consistent-hashing ring with labelled tokens and keys, which shows what a change of membership moved.
+    /// A consistent-hashing ring with labelled tokens and keys, which shows what a change of membership moved.
     TokenRing(TokenRing),
     /// A row of cells with two brackets, which shows whether two quorums overlap.
     Brackets(Box<Brackets>),
@@ -149,6 +147,10 @@ pub enum ItemStyle {
     SeriesColour(u8),
     /// Dashed like `Pending`, in one of those six colours.
     PendingSeriesColour(u8),
+    /// An unbroken outline in one of those six colours, for a stage between pending and done.
+    HollowSeriesColour(u8),
+    /// A heavy outline, for something that differs from its neighbours without being wrong.
+    Outlined,
 }
 
 impl ItemStyle {

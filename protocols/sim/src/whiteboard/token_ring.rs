@@ -1,4 +1,4 @@
-//! The contents of a large consistent-hashing ring.
+//! The contents of a consistent-hashing ring.
 
 use super::{DiagramItem, Grid};
 
@@ -13,6 +13,9 @@ pub struct TokenRing {
     pub summary: DiagramItem,
     /// A small table below that heading.
     pub table: Grid,
+    /// Whether the picture is about the walk from its first key to the furthest token that is not faint, and not about who owns
+    /// the arcs.
+    pub shows_walk: bool,
 }
 
 /// One of a server's positions on a [`TokenRing`].

@@ -92,9 +92,13 @@ pub(super) fn draw_labels<'a>(pen: &mut DiagramPainter<'_, 'a>, routes: &[Route<
         routes.iter().partition(|route| route.item.style == ItemStyle::Violation);
     let mut arrow_points: Vec<Pos2> = Vec::new();
     for route in violations.into_iter().chain(others) {
-        let place = draw_label(pen, route, routes, bounds);
-        let place = place.unwrap_or_else(|| Rect::from_center_size(route.point_at(0.5), Vec2::splat(14.0)));
-        pen.interactive_item_rects.push((place, route.item));
+        let place = match draw_label(pen, route, routes, bounds) {
+            Some(label) => {
+                pen.interactive_item_rects.push((label, route.item));
+                label
+            }
+            None => pen.add_dot(route.point_at(0.5), 14.0, route.item),
+        };
 
         let badge_room = place.expand2(vec2(BADGE_ROOM, 0.0));
         let points = visible_points(route);
@@ -104,8 +108,7 @@ pub(super) fn draw_labels<'a>(pen: &mut DiagramPainter<'_, 'a>, routes: &[Route<
 
     // The labels of marks keep off the arrows too, but a badge may sit on the arrow that it marks.
     if pen.is_figure {
-        let obstacle = |point: Pos2| Rect::from_center_size(point, Vec2::splat(1.0));
-        pen.label_obstacles.extend(arrow_points.into_iter().map(obstacle));
+        arrow_points.into_iter().for_each(|point| pen.add_arrow_point(point, 1.0));
     }
 }
 

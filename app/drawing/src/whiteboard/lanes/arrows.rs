@@ -62,7 +62,7 @@ pub(super) fn draw<'a>(
     }
 
     if pen.is_figure {
-        pen.interactive_item_rects.push((Rect::from_center_size(middle, vec2(12.0, 12.0)), item));
+        pen.add_dot(middle, 12.0, item);
     }
     let along = [middle, from.lerp(to, 0.3), from.lerp(to, 0.7)]
         .map(|point| label_positions_beside(Rect::from_center_size(point, vec2(2.0, 0.0))));
@@ -78,8 +78,9 @@ fn draw_dependency(pen: &mut DiagramPainter<'_, '_>, [from, to]: [Pos2; 2], styl
     let colour = pen.line_colour(style);
     let curve = CubicBezierShape::from_points_stroke(points, false, Color32::TRANSPARENT, (1.4, colour));
     pen.draw_triangle(to, (to - curve.sample(0.94)).normalized(), colour);
-    let specks = (1..16_u8).map(|step| curve.sample(f32::from(step) / 16.0));
-    pen.label_obstacles.extend(specks.map(|speck| Rect::from_center_size(speck, vec2(2.0, 2.0))));
+    for step in 1..16_u8 {
+        pen.add_arrow_point(curve.sample(f32::from(step) / 16.0), 2.0);
+    }
 
     let middle = curve.sample(0.5);
     pen.painter.shapes.push(curve.into());

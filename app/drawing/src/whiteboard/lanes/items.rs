@@ -90,7 +90,7 @@ pub(super) fn draw_numbered_dot<'a>(pen: &mut DiagramPainter<'_, 'a>, centre: Po
     let font = diagram_painter::heading_font();
     pen.draw_text(centre, Align2::CENTER_CENTER, font, &item.text, palette.canvas, dot.width());
     pen.label_obstacles.push(dot);
-    pen.interactive_item_rects.push((dot, item));
+    pen.add_dot(centre, dot.width(), item);
 }
 
 /// Says what the numbered dots mean, in a line of this width whose top-left corner is `corner`.
@@ -126,7 +126,7 @@ pub(super) fn draw_instant_marker<'a>(
 
     let size = if item.handle.is_some() { 2.0 * GRIP_RADIUS } else { 6.0 };
     let dot = Rect::from_center_size(centre, vec2(size, size));
-    pen.interactive_item_rects.push((dot.expand(3.0), item));
+    pen.add_dot(centre, size + 6.0, item);
     if item.style != ItemStyle::Faint {
         pen.label_obstacles.push(dot);
     }

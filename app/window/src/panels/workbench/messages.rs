@@ -3,7 +3,7 @@
 use actions::{Action, MESSAGES_TAB_ID};
 use drawing::diagram::DiagramView;
 use drawing::theme::spacing;
-use drawing::whiteboard::views;
+use drawing::widgets::view_tabs;
 use eframe::egui::{Sense, Ui, UiBuilder, vec2};
 use run::Playback;
 use run::pictures::diagram::DiagramSpec;
@@ -32,12 +32,12 @@ impl MessagesTab {
     pub fn show(&mut self, ui: &mut Ui, state: &State, tabs: &[&str], actions: &mut Vec<Action>) {
         let (rect, _) = ui.allocate_exact_size(ui.available_size(), Sense::hover());
         // On a phone, the sheet's tab is the title.
-        let height = if tabs.is_empty() { 0.0 } else { views::header_height(ui, tabs.len()) };
+        let height = if tabs.is_empty() { 0.0 } else { view_tabs::header_height(ui, tabs.len()) };
         let (head, body) = rect.split_top_bottom_at_y(rect.top() + height);
         if !tabs.is_empty() {
-            let menu = views::ViewTabs {
+            let menu = view_tabs::ViewTabs {
                 pictures_of: state.run_with_separate_pictures(),
-                ..views::ViewTabs::new(state.lab().names(), tabs, MESSAGES_TAB_ID)
+                ..view_tabs::ViewTabs::new(state.lab().names(), tabs, MESSAGES_TAB_ID)
             };
             menu.show(ui, head, "The latest part of the run", actions);
         }

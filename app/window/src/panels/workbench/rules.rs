@@ -3,8 +3,8 @@
 use actions::{Action, LessonAction, RULES_TAB_ID, Selection};
 use drawing::canvas::labels::LabelCache;
 use drawing::theme::{self, FontWeight, TextSize, spacing};
-use drawing::whiteboard::views;
 use drawing::widgets;
+use drawing::widgets::view_tabs;
 use eframe::egui::{
     Align, CornerRadius, Frame, Label, Layout, Margin, Rect, RichText, ScrollArea, Sense, Stroke, Ui,
     UiBuilder, vec2,
@@ -104,11 +104,11 @@ impl RulesTab {
     /// If the run is paused and nothing is selected, the rules that fired in the latest event are highlighted.
     pub fn show(&mut self, ui: &mut Ui, state: &State, tabs: &[&str], actions: &mut Vec<Action>) {
         let (rect, _) = ui.allocate_exact_size(ui.available_size(), Sense::hover());
-        let head = rect.with_max_y(rect.top() + views::header_height(ui, tabs.len()));
+        let head = rect.with_max_y(rect.top() + view_tabs::header_height(ui, tabs.len()));
         self.label_cache.begin_frame(ui.ctx());
-        let tabs = views::ViewTabs {
+        let tabs = view_tabs::ViewTabs {
             pictures_of: state.run_with_separate_pictures(),
-            ..views::ViewTabs::new(state.lab().names(), tabs, RULES_TAB_ID)
+            ..view_tabs::ViewTabs::new(state.lab().names(), tabs, RULES_TAB_ID)
         };
         let legend = match state.is_debugging() {
             true => "Step to see which rule fires.",

@@ -476,7 +476,7 @@ impl App {
                 actions.extend(views.diagrams[index].show(ui, body, playback, spec, &scene.marks, selection));
             }
             FigureContent::Panel(spec) => {
-                actions.extend(views.panels[index].show(ui, body, playback, spec, &scene.marks, selection));
+                actions.extend(views.panels[index].show(ui, body, playback, spec, &scene.marks));
                 if let Some(drag) = views.panels[index].take_drag() {
                     actions.push(Action::Drag(drag));
                 }

@@ -105,7 +105,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, PaxosStore>) -> Vec<StatePanel>
         });
         LogRow { actor, cells: cells.collect(), first: 1 }
     });
-    let legend = "Number and colour show the ballot. Filled slots are known to be chosen, and marked slots have been \
+    let legend = "Number and colour show the ballot. Filled slots are known to be chosen, and ticked slots have been \
         applied.";
     vec![StatePanel::cell_rows("Slots", legend, rows)]
 }

@@ -69,7 +69,7 @@ fn fill_client_view(client: &Client<StatelessClient>, view: &mut ActorView) {
 // --- strips ---
 
 pub(super) fn state_panels(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<StatePanel> {
-    let legend = "Lookups queued at each index server. Lookups beyond the line will time out before they \
+    let legend = "Lookups queued at each index server. Lookups beyond the outline will time out before they \
                   are answered.";
     let queues =
         StatePanel { title: "Lines", legend, body: StatePanelBody::Bars(lookup_queue_bar_chart(cluster)) };

@@ -50,7 +50,7 @@ fn lookup_load_panel(
         }
     }
     let is_overloaded = violated == "progress" && f64::from(latest.0) > capacity;
-    let mut chart = Chart::new("time (s)", "per second");
+    let mut chart = Chart::over_time("per second");
     chart.x_axis.range = Some((from.seconds(), to.seconds()));
     let style = if is_overloaded { Violation } else { LOAD_SERIES_STYLE };
     chart.add_curve(DiagramItem::new("sent", style), SeriesStyle::Line, sent);
@@ -101,7 +101,7 @@ fn leases_panel(settings: &Settings, past: &TraceSoFar<'_>, (from, to): (Time, T
     let times = (from.0 / step + 1..=end.0 / step).map(|index| Time(index * step)).chain([end]);
     let points = times.map(|at| (at.seconds(), count_at(at) as f64)).collect();
 
-    let mut chart = Chart::new("time (s)", "servers");
+    let mut chart = Chart::over_time("servers");
     chart.x_axis.range = Some((from.seconds(), to.seconds()));
     chart.y_axis.range = Some((0.0, f64::from(settings.storage) * 1.1));
     chart.add_curve(DiagramItem::new("holding a lease", HEALTHY_STYLE), SeriesStyle::Staircase, points);

@@ -53,7 +53,7 @@ pub fn log_strip<'a, R: Clone + 'a>(
         LogRow { actor, cells, first: 1 }
     };
     let legend =
-        "Each transaction has its own colour. A thin outline marks a record that is not yet durable.";
+        "Each transaction has its own colour. A dashed outline marks a record that is not yet durable.";
     StatePanel::cell_rows("Logs", legend, logs.map(row))
 }
 

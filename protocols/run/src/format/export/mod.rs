@@ -1,6 +1,5 @@
 //! Exports a run to other file formats.
 //!
-//! - [`svg`]: a space-time diagram for an article or a slide.
 //! - [`shiviz`]: a log with vector clocks, for ShiViz.
 //! - [`perfetto`]: a trace of slices and flows, for Perfetto and `chrome://tracing`.
 //! - [`mermaid`]: a sequence diagram as text, for a README.
@@ -12,7 +11,6 @@
 pub mod mermaid;
 pub mod perfetto;
 pub mod shiviz;
-pub mod svg;
 
 use crate::explain::causal_cone::{CausalCone, CausalRelation};
 use crate::explain::explanation::TraceExplainer;
@@ -25,9 +23,9 @@ use std::str::FromStr;
 /// An export file format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ExportFormat {
-    /// A space-time diagram in SVG.
+    /// A space-time diagram in SVG. The app draws it.
     Svg,
-    /// A PNG image. The UI renders it, not this crate.
+    /// The same diagram as a PNG image.
     Png,
     /// A ShiViz log with vector clocks.
     Shiviz,

@@ -3,28 +3,13 @@
 use super::{played, troubled};
 use run::Playback;
 use run::explain::causal_cone::CausalCone;
-use run::format::export::svg::DiagramStyle;
 use run::format::export::{
-    ExportError, ExportFormat, ExportSelection, ExportSource, TimeRange, mermaid, perfetto, shiviz, svg,
+    ExportError, ExportFormat, ExportSelection, ExportSource, TimeRange, mermaid, perfetto, shiviz,
 };
 use serde_json::Value;
 use sim::trace::EventKind;
 use sim::{ActorId, EventId, Time};
 use std::collections::BTreeMap;
-
-const LOOK: DiagramStyle = DiagramStyle {
-    width: 1_200.0,
-    ground: [255; 3],
-    text: [0; 3],
-    soft: [80; 3],
-    hairline: [220; 3],
-    leader: [150, 100, 0],
-    candidate: [120, 70, 200],
-    follower: [90, 100, 120],
-    down: [110; 3],
-    broken: [200, 0, 0],
-    broken_ground: [255, 230, 230],
-};
 
 fn source(playback: &Playback) -> ExportSource<'_> {
     ExportSource::new(playback.trace(), "Raft & <others>; seed #7")
@@ -257,44 +242,6 @@ fn mermaid_diagrams_are_valid() {
     let whole =
         mermaid::export_mermaid(&source(&playback), &ExportSelection::whole_trace(playback.trace())).unwrap();
     assert!(whole.contains("-x") && whole.contains("Note over n1,c2: crash n1"), "{whole}");
-}
-
-// --- SVG ---
-
-#[test]
-fn a_drawing_holds_every_message_lane_and_flag() {
-    let playback = troubled();
-    let trace = playback.trace();
-    let file = svg::export_svg(&source(&playback), &ExportSelection::whole_trace(trace), &LOOK).unwrap();
-    let drawn = trace
-        .timeline
-        .arrows
-        .iter()
-        .filter(|arrow| arrow.end != sim::trace::timeline_data::MessageOutcome::NeverSent);
-    assert_eq!(file.matches(": sent ").count(), drawn.count());
-    for lane in &trace.timeline.lanes {
-        assert!(file.contains(&format!(">{}</text>", lane.name)), "{}", lane.name);
-    }
-    for word in ["crash", "partition", "heal", "pause", "restart"] {
-        assert!(file.contains(&format!(" s: {word}")), "{word}");
-    }
-    assert!(file.contains("Raft &amp; &lt;others&gt;; seed #7"));
-    assert!(!file.contains("NaN") && !file.contains("inf"), "every place is a number");
-    assert_eq!(
-        file,
-        svg::export_svg(&source(&playback), &ExportSelection::whole_trace(trace), &LOOK).unwrap()
-    );
-}
-
-#[test]
-fn counterexamples_and_violations_are_red() {
-    let playback = troubled();
-    let operation = playback.timeline().operations[1].id;
-    let source =
-        ExportSource { proof: &[operation], broken_at: Some(Time::millis(1_000)), ..source(&playback) };
-    let file = svg::export_svg(&source, &ExportSelection::whole_trace(playback.trace()), &LOOK).unwrap();
-    assert_eq!(file.matches("#c80000").count(), 3, "its box, its words, the line");
-    assert!(file.contains("guarantee violated at 1.000 s"));
 }
 
 // --- errors ---

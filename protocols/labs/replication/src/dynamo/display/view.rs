@@ -99,8 +99,8 @@ pub(crate) fn state_panels(cluster: &Cluster<'_, DynamoLab>) -> Vec<StatePanel> 
     let (keys, replica_count) = (stored_keys(&stores), cluster.settings.n);
     let keys_legend = "A bar separates siblings, and an arrow marks a hint for another node. Pale entries are deleted \
                   or not stored on that node. Entries are outlined where the replicas disagree.";
-    let ring_legend = "Each token owns the arc that ends at it, and a key is stored on the next N nodes clockwise. \
-                  Replicas that lack a key, and other nodes that hold it, are shown separately.";
+    let ring_legend =
+        "Each token owns the arc that ends at it, and a key is stored on the next N nodes clockwise.";
     let table = StatePanelBody::Table(versions_by_node_table(&stores, &ring, replica_count, &keys));
     let ring = StatePanelBody::Ring(build_ring_view(&stores, &ring, replica_count, &keys));
     vec![

@@ -82,11 +82,7 @@ pub(crate) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
     let is_drawn = |id: &str| id == third || id == fourth || past.is_requested(id);
 
     if is_drawn("ring") {
-        let panel =
-            Panel::new("Consistent-hashing ring", Diagram::Ring(view::hash_ring_view(cluster, &ring)));
-        panels.push(
-            panel.with_id("ring").with_note("Beside a key, a hollow dot is a replica that lacks it.", Faint),
-        );
+        panels.push(view::hash_ring_view(cluster, &ring).to_panel("Consistent-hashing ring").with_id("ring"));
     }
     panels.extend(is_drawn("responses").then(|| responses::panel(past, &log, &owners)));
     panels.extend(is_drawn("sides").then(|| sides::panel(cluster, past, &log, &owners, partition)));
@@ -166,7 +162,7 @@ fn preference_list_panel(cluster: &Cluster<'_, DynamoLab>, ring: &Ring, key: &Ke
     let item = DiagramItem::new(key, Plain).with_words("key");
     let keys = vec![RingKey { position, item, caption: "key".to_owned() }];
     let summary = DiagramItem::new("Preference list", Plain).with_words("summary");
-    let diagram = Diagram::TokenRing(TokenRing { tokens, keys, summary, table });
+    let diagram = Diagram::TokenRing(TokenRing { tokens, keys, summary, table, shows_walk: true });
     Panel::new(&format!("The replicas of key “{key}”"), diagram)
         .with_id("preference-list")
         .with_subject("key", key)

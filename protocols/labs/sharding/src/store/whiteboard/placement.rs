@@ -131,7 +131,7 @@ impl Placement<'_> {
             None => (self.summary(), self.shard_counts(&servers)),
         };
         let summary = DiagramItem::new(&heading, Plain).with_words("summary");
-        let ring = TokenRing { tokens: self.tokens(&servers), keys, summary, table };
+        let ring = TokenRing { tokens: self.tokens(&servers), keys, summary, table, shows_walk: false };
 
         let key = match self.settings.effective_placement_scheme() {
             PlacementScheme::BoundedLoads => {

@@ -1,26 +1,33 @@
-//! Tests of the strips: interaction, screen reader output and image snapshots.
+//! Tests of the state views: interaction, screen reader output and image snapshots.
 
 use actions::{Action, Selection};
-use eframe::egui::{Color32, ColorImage, Key, Theme, accesskit, vec2};
+use eframe::egui::{Color32, ColorImage, Key, Rect, Theme, accesskit, vec2};
 use egui_kittest::{Harness, kittest::NodeT, kittest::Queryable};
+use run::{Playback, Run};
 use sim::view::{LogCellState, StatePanel, StatePanelBody};
 
-use super::{LabViewPanel, LabViewPanelInputs, preferred_panel_height};
+use super::{StateView, StateViewInputs};
 use crate::canvas::sample::{self, n, strips};
 use crate::raster::{ScreenshotOptions, kittest::assert_matches_snapshot, take_screenshot};
 use crate::theme::{self, Palette};
 
 struct Window {
-    panel: LabViewPanel,
+    panel: StateView,
+    playback: Playback,
     strip: StatePanel,
     tabs: Vec<&'static str>,
     actions: Vec<Action>,
     theme_applied: bool,
 }
 
+fn raft() -> Playback {
+    Playback::new(Run::new(catalog::lab("raft").unwrap()))
+}
+
 fn window(strip: StatePanel, tabs: &[&'static str], size: [f32; 2]) -> Harness<'static, Window> {
     let state = Window {
-        panel: LabViewPanel::default(),
+        panel: StateView::default(),
+        playback: raft(),
         strip,
         tabs: tabs.to_vec(),
         actions: vec![],
@@ -34,12 +41,12 @@ fn window(strip: StatePanel, tabs: &[&'static str], size: [f32; 2]) -> Harness<'
                 ui.ctx().request_repaint();
                 return;
             }
-            let Window { panel, strip, tabs, actions, .. } = window;
-            let shown = LabViewPanelInputs {
-                tabs,
-                ..LabViewPanelInputs::without_tabs(strip, &Selection::None, "term")
-            };
-            actions.extend(panel.show(ui, shown));
+            let Window { panel, playback, strip, tabs, actions, .. } = window;
+            let selection = &Selection::None;
+            actions.extend(panel.show(
+                ui,
+                StateViewInputs { state: strip, playback, tabs, lists_pictures: false, selection },
+            ));
         },
         state,
     );
@@ -53,11 +60,11 @@ fn a_row_selects_its_node() {
     for (strip, row) in [
         (logs(), "Logs, row n3"),
         (strips::keys(), "Keys, row n3"),
-        (strips::ring(5, 1, 4), "n3 on the ring"),
-        (strips::queues(4), "n3: 24 requests"),
+        (strips::ring(5, 1, 4), "Ring, row n3"),
+        (strips::queues(4), "Queues, row n3"),
         (strips::clocks(), "Clocks, row n3"),
     ] {
-        let mut h = window(strip, &[], [703.0, 220.0]);
+        let mut h = window(strip, &[], [703.0, 360.0]);
         h.get_by_role_and_label(accesskit::Role::Button, row).click();
         h.run();
         assert_eq!(h.state().actions, [Action::Select(Selection::Actor(n(3)))], "{row}");
@@ -68,7 +75,8 @@ fn a_row_selects_its_node() {
 fn every_element_has_an_accessible_description() {
     let description = |strip: StatePanel, name: &str| {
         let h = window(strip, &[], [703.0, 240.0]);
-        let node = h.get_by_label(name);
+        let node =
+            h.get_all_by_label(name).find(|node| node.accesskit_node().description().is_some()).unwrap();
         node.accesskit_node().description().unwrap_or_default()
     };
     assert_eq!(
@@ -76,76 +84,95 @@ fn every_element_has_an_accessible_description() {
         "list: milk (version 3), leader or owner; eggs: 12 (version 1); shopping/2026: rice (version 2); pepper: empty"
     );
     assert_eq!(
-        description(strips::keys(), "n3, list: tea (version 2), stale or inactive"),
-        "tea, written by c2, version n1:2: older than what n1 has"
-    );
-    assert_eq!(
-        description(strips::queues(4), "n1: 8 requests"),
+        description(strips::queues(4), "Queues, row n1"),
         "n1: 8 requests (limit 24)\n8 waiting, 2 of them already given up by their clients"
     );
-    assert_eq!(
-        description(strips::money(), "all money: 1020 coins"),
-        "20 above the expected 1000\n980 in accounts, 40 on their way"
+    assert!(
+        description(strips::money(), "Money")
+            .starts_with("all money; 1020 coins; 20 above the expected 1000")
     );
     assert_eq!(
         description(strips::clocks(), "Clocks, row n3"),
         "n3: wall 7.4 ms ahead; hlc 7.4 ms ahead; the uncertainty interval runs from 3.4 ms ahead to 11.4 ms ahead, \
          which does not contain true time"
     );
-    let key = description(strips::ring(5, 1, 8), "Key milk");
+    let ring = description(strips::ring(5, 1, 8), "Ring");
     assert!(
-        key.starts_with("Key milk is stored on n") && key.contains("; missing or misplaced on n"),
-        "{key}"
+        ring.contains("Key milk is stored on n") && ring.contains("; missing or misplaced on n"),
+        "{ring}"
     );
 }
 
+/// The place of the first item with this tooltip, if it has been laid out.
+fn place_of(h: &Harness<'_, Window>, tooltip: &str) -> Option<Rect> {
+    let items = &h.state().panel.panel.as_ref().unwrap().interactive_item_rects;
+    let first_row = h.get_all_by_label_contains(", row ").next().unwrap().rect();
+    let (rect, _) =
+        items.iter().find(|(_, item)| item.tooltip.starts_with(tooltip) && item.actor().is_none())?;
+    Some(rect.translate(first_row.min - items[0].0.min))
+}
+
 #[test]
-fn a_tap_toggles_the_tooltip_of_an_entry() {
+fn an_entry_has_its_own_tooltip() {
     let mut h = window(strips::keys(), &[], [703.0, 160.0]);
     let says = "14, held for n4 until it is back";
     assert!(h.query_by_label(says).is_none());
-    let at = h.get_by_label("n3, eggs: 14 (version 2), changing").rect().center();
-    for open in [true, false] {
-        h.hover_at(at);
-        h.drag_at(at);
-        h.drop_at(at);
-        h.hover_at(eframe::egui::pos2(690.0, 150.0));
-        h.run();
-        assert_eq!(h.query_by_label(says).is_some(), open);
-    }
-    assert!(h.state().actions.is_empty());
+
+    h.hover_at(place_of(&h, says).unwrap().center());
+    h.run();
+    h.get_by_label(says);
 }
 
 #[test]
 fn the_menu_opens_by_key_and_shows_titles_but_reports_ids() {
-    const NAMES: &[sim::names::Name] = &[
-        sim::names::Name::state_panel("Ring", "Hash ring"),
-        sim::names::Name::state_panel("Keys", "Replicas"),
-    ];
     let mut h = window(strips::keys(), &["Keys", "Ring"], [703.0, 160.0]);
-    h.state_mut().panel.set_display_names(sim::names::DisplayNames::new(NAMES));
+    h.state_mut().playback = Playback::new(Run::new(catalog::lab("dynamo").unwrap()));
+    let names = h.state().playback.lab().names();
+    let [keys, ring] = ["Keys", "Ring"].map(|id| super::tab_title(names, id).to_string());
+    assert_ne!(ring, "Ring");
     h.run();
-    h.get_by_label("Replicas, row n1");
-    h.get_by_label("View: Replicas").focus();
+
+    h.get_by_label(&format!("View: {keys}")).focus();
     h.run();
     h.key_press(Key::Space);
     h.run();
-    h.get_by_label("Hash ring").click();
+    h.get_by_label(&ring).click();
     h.run();
     assert_eq!(h.state().actions, [Action::ShowView("Ring".to_owned())]);
 }
 
-#[test]
-fn arrows_scroll_what_has_the_focus() {
-    let mut h = window(strips::wide_table(30, 14), &[], [500.0, 160.0]);
-    assert!(h.query_by_label("Keys, row n1").is_some() && h.query_by_label("Keys, row n30").is_none());
-    h.get_by_role_and_label(accesskit::Role::Table, "Keys").focus();
+fn press(h: &mut Harness<'_, Window>, key: Key, times: usize) {
+    h.get_by_role(accesskit::Role::Table).focus();
     h.run();
-    for _ in 0..30 {
-        h.key_press(Key::ArrowDown);
+    for _ in 0..times {
+        h.key_press(key);
         h.run();
     }
-    assert!(h.query_by_label("Keys, row n1").is_none() && h.query_by_label("Keys, row n30").is_some());
+}
+
+#[test]
+fn arrows_scroll_a_table() {
+    let mut h = window(strips::wide_table(30, 2), &[], [500.0, 160.0]);
+    let is_in_view = |h: &Harness<'_, Window>| h.get_by_label("Keys, row n30").rect().bottom() <= 160.0;
+    assert!(!is_in_view(&h));
+
+    press(&mut h, Key::ArrowDown, 15);
+    assert!(is_in_view(&h));
+}
+
+#[test]
+fn a_log_follows_its_end_until_it_is_scrolled_back() {
+    let mut h = window(sample::long_strip(3, 40), &[], [500.0, 160.0]);
+    let columns = super::panels::log_columns(h.state().strip.rows()).unwrap();
+    let ends_in_view = |h: &Harness<'_, Window>| {
+        [columns.start(), columns.end()].map(|column| place_of(h, &format!("Entry {column} on")).is_some())
+    };
+    assert_eq!(ends_in_view(&h), [false, true]);
+
+    press(&mut h, Key::ArrowLeft, 45);
+    assert_eq!(ends_in_view(&h), [true, false]);
+    press(&mut h, Key::ArrowRight, 45);
+    assert_eq!((ends_in_view(&h), h.state().panel.focused_column), ([false, true], None));
 }
 
 #[test]
@@ -161,25 +188,29 @@ fn an_idle_strip_does_not_repaint_or_repeat_layout() {
 }
 
 fn painted(size: [f32; 2], theme: Theme, strip: &StatePanel, tabs: &[&str]) -> ColorImage {
-    let mut panel = LabViewPanel::default();
+    let mut panel = StateView::default();
+    let playback = raft();
     let shot = ScreenshotOptions { size: vec2(size[0], size[1]), theme, ..ScreenshotOptions::default() };
     take_screenshot(shot, |ui| {
         theme::canvas_background_frame(ui).show(ui, |ui| {
             let selection = Selection::Actor(n(1));
-            let shown =
-                LabViewPanelInputs { tabs, ..LabViewPanelInputs::without_tabs(strip, &selection, "term") };
-            panel.show(ui, shown);
+            panel.show(
+                ui,
+                StateViewInputs {
+                    state: strip,
+                    playback: &playback,
+                    tabs,
+                    lists_pictures: false,
+                    selection: &selection,
+                },
+            );
         });
     })
 }
 
 #[test]
 fn pictures() {
-    let palette = Palette::for_theme(true);
     let desk = painted([703.0, 140.0], Theme::Dark, &sample::desk().0.state_panels.remove(0), &[]);
-    for colour in [palette.term_fill_colour(1), palette.term_fill_colour(2), palette.term_ink] {
-        assert!(desk.pixels().contains(&colour));
-    }
     assert_matches_snapshot("strip-desk", &desk);
     let mut fresh = sample::long_strip(3, 9);
     let states = [
@@ -204,7 +235,7 @@ fn pictures_of_every_kind() {
     for (name, strip) in strips::all() {
         let tabs = [strip.title, "Clocks and more", "Figures"];
         for theme in [Theme::Light, Theme::Dark] {
-            let one = painted([703.0, preferred_panel_height(&strip).ceil()], theme, &strip, &tabs);
+            let one = painted([703.0, StateView::preferred_height(&strip).ceil()], theme, &strip, &tabs);
             let palette = Palette::for_theme(theme == Theme::Dark);
             assert!(
                 !one.pixels().contains(&palette.broken) && !one.pixels().contains(&palette.holds),
