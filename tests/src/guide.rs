@@ -5,6 +5,8 @@
 mod extended;
 #[path = "../guide/lab.rs"]
 mod lab;
+#[cfg(unix)]
+mod outside;
 
 conformance::tests!(lab::LAB);
 

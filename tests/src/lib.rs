@@ -5,7 +5,7 @@
 //!
 //! | module | checks that |
 //! |-|-|
-//! | `guide` | the guide to writing a lab shows tested code |
+//! | `guide` | the manual's Rust examples are tested, and compile outside the workspace |
 //! | `doc_examples` | the examples on the libraries' front pages run |
 //! | `doc_links` | relative links in the Markdown files lead to a file or a heading |
 //! | `hashes` | every lab has recorded trace hashes |
