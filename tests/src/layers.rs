@@ -122,7 +122,7 @@ fn parse_dependency_table(text: &str, families: &BTreeSet<String>) -> BTreeMap<S
 fn parse_allowed_dependencies(uses: &str, families: &BTreeSet<String>) -> AllowedDependencies {
     match uses {
         "everything" => return AllowedDependencies::Everything,
-        "nothing of the workspace" => return AllowedDependencies::Only(BTreeSet::new()),
+        "nothing" => return AllowedDependencies::Only(BTreeSet::new()),
         _ => {}
     }
     let mut these = BTreeSet::new();
@@ -182,7 +182,7 @@ fn only_the_crates_that_paint_or_open_a_window_use_egui() {
 #[test]
 fn a_forbidden_dependency_is_reported() {
     let families = BTreeSet::from(["consensus".to_owned()]);
-    let text = "\n| crate | may use |\n|-|-|\n| sim | nothing of the workspace |\n| catalog | sim and the families |\n\
+    let text = "\n| crate | may use |\n|-|-|\n| sim | nothing |\n| catalog | sim and the families |\n\
                 | potholes (app) | catalog, sim |\n| potholes-tests | everything |\n\nno | row |\n";
     let table = parse_dependency_table(text, &families);
     assert_eq!(table["catalog"], parse_allowed_dependencies("sim, consensus", &families));
