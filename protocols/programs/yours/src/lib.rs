@@ -9,7 +9,7 @@
 //!
 #![doc = include_str!("example.md")]
 //!
-//! # Programs ([`program`])
+//! # Programs ([`languages::program`])
 //! A program is a Python `class Node` (see `web/manual/python.md`), or a Rhai script in which `this` holds the node's in-memory state. The
 //! examples below are in Rhai.
 //!
@@ -20,7 +20,7 @@
 //! | `message(m)` | a message arrives from another node or a service; `m.src` is the sender |
 //! | `timer(name)` | a timer fires |
 //!
-//! # Built-in functions ([`host_api`])
+//! # Built-in functions ([`languages::host_api`])
 //! `send(node, #{ type: "hello" })`, `reply(r, #{ value: 7 })`, `fail(r, 22, "why")`, `set_timer(name, milliseconds)`,
 //! `cancel_timer(name)`, `write(key, value)`, `flush()` and `log(text)` perform actions. `me()`, `nodes()`, `others()`, `now()`
 //! and `random(6)` return values. A message sent after `flush()` is held until all earlier writes are durable.

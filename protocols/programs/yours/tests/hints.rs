@@ -51,7 +51,7 @@ fn errors_suggest_a_fix_that_works() {
 #[test]
 fn a_hint_leaves_the_stable_error_unchanged() {
     let error = Program::parse("fn request(r) {\n let a = 1\n let b = 2;\n}").unwrap_err();
-    assert_eq!(error.to_string(), "line 3: Expecting ';' to terminate this statement");
+    assert_eq!(error.to_string(), "line 2: Expecting ';' to terminate this statement");
 }
 
 #[test]

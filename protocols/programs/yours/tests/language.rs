@@ -102,27 +102,3 @@ fn syntax_gives_the_same_results() {
 fn a_difference_is_noticed() {
     assert!(difference("let x = 1; x.tag = 2; x.tag").is_some());
 }
-
-/// Outside code can still add the lab's functions to an engine of its own.
-#[test]
-fn the_functions_can_be_registered_with_rhai() {
-    use std::sync::{Arc, Mutex};
-    let mut engine = Engine::new();
-    yours::languages::host_api::register_host_functions(&mut engine);
-    let ast = engine.compile("fn start() { send(others()[0], #{ type: me() }); }").unwrap();
-    let turn = Arc::new(Mutex::new(turn()));
-    let options =
-        CallFnOptions::new().with_tag(yours::languages::host_api::RhaiContextTag(Arc::clone(&turn)));
-    engine.call_fn_with_options::<()>(options, &mut Scope::new(), &ast, "start", ()).unwrap();
-    let done = &turn.lock().unwrap().done;
-    let [
-        yours::languages::host_api::SideEffectWithLine {
-            deed: yours::languages::host_api::SideEffect::Send { to, body },
-            ..
-        },
-    ] = &done[..]
-    else {
-        panic!("{done:?}")
-    };
-    assert_eq!((*to, &body["type"]), (ActorId::node(2), &"n1".into()));
-}

@@ -25,7 +25,7 @@ const MAX_PRINTED_CHARS: usize = 2_000;
 const SENT_BYTES_PER_BUDGET_STEP: u64 = 16;
 
 /// The name and argument count of each function through which a program uses its node, such as `send` and `set_timer`.
-pub(crate) const HOST_FUNCTION_ARITIES: [(&str, usize); 18] = [
+pub const HOST_FUNCTION_ARITIES: [(&str, usize); 18] = [
     ("send", 2),
     ("reply", 1),
     ("reply", 2),

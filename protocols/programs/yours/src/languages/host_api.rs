@@ -1,14 +1,9 @@
 //! The interface between a program and its node: the functions it can call and the context of the current event.
 
-use super::host::{self, HostEffect, NodeHost};
-use super::rhai as lang;
-use super::rhai::{Host, ResourceMeter};
-use crate::actors::limits::EVENT_LIMITS_AT_RUN_START;
-use rhai::{Dynamic, Engine, EvalAltResult, NativeCallContext};
+pub use super::host::HOST_FUNCTION_ARITIES;
+use super::host::HostEffect;
 use serde_json::Value as Json;
 use sim::prelude::*;
-use std::any::TypeId;
-use std::sync::{Mutex, PoisonError};
 
 /// An action that a program asks its node to perform, such as sending a message, setting a timer or writing to disk.
 #[derive(Clone, Debug)]
@@ -52,11 +47,6 @@ pub struct HandlerContext {
     /// node ran it or on the time.
     pub was_used: bool,
 }
-
-/// Gives the functions added by [`register_host_functions`] access to the current event's context. Pass it as the call's tag,
-/// which is Rhai's term for user data that native functions can read.
-#[derive(Clone)]
-pub struct RhaiContextTag(pub Arc<Mutex<HandlerContext>>);
 
 /// The reference shown to learners: an example and a description of each handler and function.
 pub const API_REFERENCE: &[(&str, &str)] = &[
@@ -155,41 +145,6 @@ pub fn unknown_function_message(signature: &str) -> String {
             )
         }
         None => format!("there is no function “{name}” that takes what it is given here"),
-    }
-}
-
-/// Adds the host functions, such as `send` and `set_timer`, to a plain Rhai engine, for example in a test. They record their side
-/// effects in the context that the call's [`RhaiContextTag`] holds. Simulated nodes use this crate's own interpreter instead, and
-/// its limits do not apply to such an engine.
-pub fn register_host_functions(engine: &mut Engine) {
-    for (name, arity) in host::HOST_FUNCTION_ARITIES {
-        // `sleep` must replace Rhai's own, which takes a number.
-        let parameter = if name == "sleep" { TypeId::of::<i64>() } else { TypeId::of::<Dynamic>() };
-        engine.register_raw_fn(name, vec![parameter; arity], move |context, arguments| {
-            call_host_function(name, &context, arguments)
-        });
-    }
-}
-
-fn call_host_function(
-    name: &str,
-    context: &NativeCallContext<'_>,
-    arguments: &[&mut Dynamic],
-) -> Result<Dynamic, Box<EvalAltResult>> {
-    let position = context.call_position();
-    let tag = context.tag().and_then(|tag| tag.read_lock::<RhaiContextTag>().map(|tag| tag.clone()));
-    let mut turn = tag.as_ref().map(|tag| tag.0.lock().unwrap_or_else(PoisonError::into_inner));
-    let mut host = NodeHost::new(turn.as_deref_mut());
-    let arguments: Vec<_> = arguments.iter().map(|argument| lang::from_dynamic(argument)).collect();
-    let outcome = host.call(name, &arguments, position, &mut ResourceMeter::new(EVENT_LIMITS_AT_RUN_START));
-    let done = to_side_effects_with_lines(host.effects);
-    if let Some(turn) = &mut turn {
-        turn.done.extend(done);
-    }
-    match outcome {
-        Some(Ok(value)) => Ok(lang::to_dynamic(&value)),
-        Some(Err(error)) => Err(EvalAltResult::ErrorRuntime(error.message().into(), position).into()),
-        None => Err(EvalAltResult::ErrorFunctionNotFound(name.to_owned(), position).into()),
     }
 }
 

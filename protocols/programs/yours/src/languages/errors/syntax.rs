@@ -106,7 +106,14 @@ pub(super) fn error_with_hint(source: &str, error: &ProgramError) -> Option<Prog
     if ["escape sequence", "not terminated"].iter().any(|part| error.text.contains(part)) {
         return None;
     }
-    let (prefix, tail) = source.split_at_checked(error_byte_offset(source, error)?)?;
+    // The parser reports a missing token at the end of the one before it, but the rules are about the one that it found instead.
+    let (prefix, tail) =
+        source.split_at_checked(next_token_offset(source, error_byte_offset(source, error)?))?;
+    let error = &ProgramError {
+        line: u32::try_from(prefix.split('\n').count()).ok()?,
+        column: u32::try_from(prefix.rsplit('\n').next()?.chars().count() + 1).ok()?,
+        text: error.text.clone(),
+    };
     if let Some(error) =
         relocate_error_to_unfinished_line(prefix, error).filter(|_| ends_in_floor_division(prefix))
     {
@@ -141,6 +148,15 @@ fn error_byte_offset(source: &str, error: &ProgramError) -> Option<usize> {
     let (line, column) = (error.line.checked_sub(1)?, error.column.checked_sub(1)?);
     let start: usize = source.split_inclusive('\n').take(line as usize).map(str::len).sum();
     Some(source[start..].char_indices().nth(column as usize).map_or(source.len(), |(index, _)| start + index))
+}
+
+/// Skips any white space and comments at `offset`.
+fn next_token_offset(source: &str, offset: usize) -> usize {
+    let rest = &source[offset..];
+    let mut code = tokenize(rest).filter(|(_, kind)| *kind != TokenKind::Comment);
+    let start =
+        code.find_map(|(range, _)| Some(range.start + rest[range].find(|c: char| !c.is_whitespace())?));
+    offset + start.unwrap_or(rest.len())
 }
 
 /// Returns the length of `text` in bytes, excluding trailing comments and white space.

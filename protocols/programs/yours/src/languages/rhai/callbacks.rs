@@ -133,7 +133,11 @@ impl Evaluator<'_> {
                 total
             }
             ("dedup", []) => {
-                let is_repeat = |a: &_, b: &_| Ok(is_true(&self.call_comparator(callback, a, b)?));
+                // As in Rhai, an error in the callback means that the items differ. Exceeding a limit is still an error.
+                let is_repeat = |a: &_, b: &_| match self.call_comparator(callback, a, b) {
+                    Err(error) if error.is_catchable() => self.meter.charge_steps(50).map(|()| false),
+                    outcome => outcome.map(|verdict| is_true(&verdict)),
+                };
                 *receiver = dedup_consecutive(array, is_repeat)?.into();
                 Value::Unit
             }
@@ -194,15 +198,10 @@ impl Evaluator<'_> {
         })
     }
 
-    /// Calls `callback` to compare `a` and `b`. As in Rhai, an error in the callback is ignored and yields `()`. Exceeding a
-    /// resource limit is still an error.
     fn call_comparator(&mut self, callback: &FnPointer, a: &Value, b: &Value) -> EvalResult {
         self.meter.charge_copy(a)?;
         self.meter.charge_copy(b)?;
-        match self.call_function_pointer(callback, None, vec![a.clone(), b.clone()]) {
-            Err(error) if error.is_catchable() => self.meter.charge_steps(50).map(|()| Value::Unit),
-            outcome => outcome,
-        }
+        self.call_function_pointer(callback, None, vec![a.clone(), b.clone()])
     }
 
     /// A stable sort that tolerates an inconsistent comparison, on which the standard library's sort may panic.
