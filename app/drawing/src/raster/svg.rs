@@ -5,7 +5,9 @@
 use std::fmt::Write as _;
 
 use eframe::egui::epaint::text::Glyph;
-use eframe::egui::epaint::{ClippedShape, ColorMode, Mesh, PathStroke, RectShape, TextShape, WHITE_UV};
+use eframe::egui::epaint::{
+    ClippedShape, ColorMode, Mesh, PathStroke, RectShape, TextShape, Vertex, WHITE_UV,
+};
 use eframe::egui::{Color32, FontId, Pos2, Rect, Shape, Stroke, StrokeKind, TextFormat, Vec2};
 
 use crate::theme::{self, FontWeight, TextSize};
@@ -58,6 +60,23 @@ pub(super) fn document(
         }
     }
     svg.0 + "</svg>\n"
+}
+
+/// Returns a triangle's mean colour and its outline. A mesh smooths an edge by fading it to transparent corners, which a viewer of
+/// SVG has no need of, so the outline stops half-way to those.
+fn without_feathering(corners: [&Vertex; 3]) -> Option<(Color32, Vec<Pos2>)> {
+    let is_solid = |corner: &Vertex| corner.color != Color32::TRANSPARENT;
+    let mut colours = corners.into_iter().filter(|corner| is_solid(corner)).map(|corner| corner.color);
+    let first = colours.next()?;
+    let colour =
+        colours.zip([2.0, 3.0]).fold(first, |mean, (next, count)| mean.lerp_to_gamma(next, 1.0 / count));
+
+    let mut outline = Vec::new();
+    for (from, to) in [0, 1, 2].map(|index| (corners[index], corners[(index + 1) % 3])) {
+        outline.extend(is_solid(from).then_some(from.pos));
+        outline.extend((is_solid(from) != is_solid(to)).then(|| from.pos.lerp(to.pos, 0.5)));
+    }
+    Some((colour, outline))
 }
 
 struct Svg(String);
@@ -179,14 +198,17 @@ impl Svg {
             if a.uv != WHITE_UV {
                 continue;
             }
-            let colour = a.color.lerp_to_gamma(b.color, 0.5).lerp_to_gamma(c.color, 1.0 / 3.0);
+
             // Overlapping triangles of opposite winding would cancel each other out.
             let is_clockwise = (b.pos - a.pos).rot90().dot(c.pos - a.pos) < 0.0;
-            let points = if is_clockwise { [a.pos, b.pos, c.pos] } else { [a.pos, c.pos, b.pos] };
-            let triangle = format!("M{}Z", coordinates(&points));
+            let Some((colour, points)) = without_feathering(if is_clockwise { [a, b, c] } else { [a, c, b] })
+            else {
+                continue;
+            };
+            let polygon = format!("M{}Z", coordinates(&points));
             match paths.iter_mut().find(|(other, _)| *other == colour) {
-                Some((_, data)) => data.push_str(&triangle),
-                None => paths.push((colour, triangle)),
+                Some((_, data)) => data.push_str(&polygon),
+                None => paths.push((colour, polygon)),
             }
         }
 
@@ -400,5 +422,16 @@ mod tests {
             _ => Vec::new(),
         };
         group.children().iter().flat_map(of_node).collect()
+    }
+
+    #[test]
+    fn a_feathered_edge_ends_half_way() {
+        let corner = |x, y, color| Vertex { pos: Pos2::new(x, y), uv: WHITE_UV, color };
+        let solid = corner(0.0, 0.0, Color32::RED);
+        let [right, below] = [corner(2.0, 0.0, Color32::TRANSPARENT), corner(0.0, 2.0, Color32::TRANSPARENT)];
+
+        let outline = vec![Pos2::ZERO, Pos2::new(1.0, 0.0), Pos2::new(0.0, 1.0)];
+        assert_eq!(without_feathering([&solid, &right, &below]), Some((Color32::RED, outline)));
+        assert_eq!(without_feathering([&right, &right, &below]), None);
     }
 }

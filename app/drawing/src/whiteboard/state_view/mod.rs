@@ -184,7 +184,7 @@ fn sideways_motion(ui: &Ui, body: Rect) -> f32 {
     })
 }
 
-/// Makes each actor's heading a button for the keyboard and for screen readers, and outlines those that are selected.
+/// Makes each actor's heading a button for the keyboard and for screen readers, and highlights those that are selected.
 fn add_row_buttons(
     ui: &Ui,
     panel: &LaidOutPanel,
@@ -214,8 +214,11 @@ fn add_row_buttons(
         if button.gained_focus() {
             button.scroll_to_me(None);
         }
-        if is_selected || button.has_focus() {
-            ui.painter().rect_stroke(rect, 3, theme::focus_ring_stroke(ui), StrokeKind::Inside);
+        if is_selected {
+            ui.painter().rect_filled(rect, 3, theme::palette(ui).accent.gamma_multiply(0.25));
+        }
+        if button.has_focus() {
+            ui.painter().rect_stroke(rect, 3, theme::focus_ring_stroke(ui), StrokeKind::Outside);
         }
         if button.clicked() {
             actions.push(Action::Select(Selection::Actor(actor)));

@@ -14,9 +14,12 @@ use sim::whiteboard::{
     ClickAction, Diagram, DiagramItem, Graph, GraphCard, Grid, GridRow, ItemIcon, ItemStyle, Lane, MeterBar,
     Panel, Swimlanes,
 };
+use text::shorten;
 
 /// How many columns of a log are laid out on each side of the one in focus. No window shows more.
 const LOG_COLUMNS_AROUND_FOCUS: u64 = 48;
+/// All of a log's columns are as wide as its longest label.
+const MAX_LOG_LABEL_CHARS: usize = 6;
 /// How many entries a log's heading describes, counting back from its end.
 const DESCRIBED_LOG_ENTRIES: usize = 3;
 
@@ -66,8 +69,12 @@ fn log_grid(rows: &[LogRow], version_word: &str, focused_column: Option<u64>) ->
 
     let grid_row = |row: &LogRow| {
         let describe = |cell: &LogCell| describe_log_cell(row, cell, version_word);
+        let last_applied = row.cells.iter().rposition(|cell| cell.state == LogCellState::Applied);
         let item_at = |column: u64| match row.cells.binary_search_by_key(&column, |cell| cell.column) {
-            Ok(index) => Some(log_item(&row.cells[index]).tooltip(&describe(&row.cells[index]))),
+            Ok(index) => Some(
+                log_item(&row.cells[index], Some(index) == last_applied)
+                    .tooltip(&describe(&row.cells[index])),
+            ),
             Err(_) if column < row.first => {
                 let sentence = format!("Entry {column} has been compacted into {}'s snapshot", row.actor);
                 Some(DiagramItem::new("", ItemStyle::Down).tooltip(&sentence))
@@ -89,7 +96,7 @@ fn log_grid(rows: &[LogRow], version_word: &str, focused_column: Option<u64>) ->
     }
 }
 
-fn log_item(cell: &LogCell) -> DiagramItem {
+fn log_item(cell: &LogCell, has_tick: bool) -> DiagramItem {
     let colour = (cell.version % 6) as u8;
     let style = match cell.state {
         LogCellState::Volatile | LogCellState::Written => ItemStyle::PendingSeriesColour(colour),
@@ -97,10 +104,8 @@ fn log_item(cell: &LogCell) -> DiagramItem {
         LogCellState::Committed | LogCellState::Applied => ItemStyle::SeriesColour(colour),
         LogCellState::Snapshot => ItemStyle::Faint,
     };
-    DiagramItem {
-        icon: (cell.state == LogCellState::Applied).then_some(ItemIcon::Yes),
-        ..DiagramItem::new(format!("{} {}", cell.version, cell.text).trim_end(), style)
-    }
+    let label = format!("{} {}", cell.version, shorten::to_fit(&cell.text, MAX_LOG_LABEL_CHARS));
+    DiagramItem { icon: has_tick.then_some(ItemIcon::Yes), ..DiagramItem::new(label.trim_end(), style) }
 }
 
 /// For example, `Entry 4 on n2 (term 2, milk) is known to be committed`.
@@ -147,11 +152,12 @@ fn table_item(entry: &TableEntry) -> Option<DiagramItem> {
     };
 
     let style = match entry.tone {
-        Emphasis::Plain => ItemStyle::series_colour_for(version),
+        Emphasis::Plain | Emphasis::Leader => ItemStyle::series_colour_for(version),
         Emphasis::InTransition => ItemStyle::PendingSeriesColour((version % 6) as u8),
         other => style_of(other),
     };
-    Some(DiagramItem::new(&format!("{version} {}", entry.text), style))
+    let icon = (entry.tone == Emphasis::Leader).then_some(ItemIcon::Leader);
+    Some(DiagramItem { icon, ..DiagramItem::new(&format!("{version} {}", entry.text), style) })
 }
 
 /// For example, `milk (version 2), differs from the others`.
@@ -231,7 +237,7 @@ fn clock_lanes(clocks: &ClockOffsetChart) -> Swimlanes {
     let reach = round_numbers.find(|reach| reach.unsigned_abs() >= greatest).unwrap_or(i64::MAX / 4);
 
     let margin = reach / 8;
-    let position = |offset: i64| Time((offset.clamp(-reach, reach) + reach + margin).unsigned_abs());
+    let position = |offset: i64| Time((offset.max(-reach).min(reach) + reach + margin).unsigned_abs());
     let mut lanes = Swimlanes::new((Time::ZERO, Time(2 * (reach + margin).unsigned_abs())));
     lanes.axis_caption = Some("offset from true time".to_owned());
     lanes.time_markers.push((position(0), DiagramItem::new("true time", ItemStyle::Plain)));

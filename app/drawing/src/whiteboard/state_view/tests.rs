@@ -225,7 +225,7 @@ fn pictures() {
     for (cell, state) in rows[0].cells.iter_mut().zip(states) {
         cell.state = state;
     }
-    assert_matches_snapshot("strip-states", &painted([703.0, 110.0], Theme::Light, &fresh, &[]));
+    assert_matches_snapshot("strip-states", &painted([703.0, 130.0], Theme::Light, &fresh, &[]));
 }
 
 /// Paints every kind at its preferred height, checks that none uses the verdict colours, and snapshots one of each kind.

@@ -105,7 +105,6 @@ pub(super) fn state_panels(cluster: &Cluster<'_, PaxosStore>) -> Vec<StatePanel>
         });
         LogRow { actor, cells: cells.collect(), first: 1 }
     });
-    let legend = "Number and colour show the ballot. Filled slots are known to be chosen, and ticked slots have been \
-        applied.";
+    let legend = "Number and colour show the ballot. Filled slots are known to be chosen, and a tick marks the last one applied.";
     vec![StatePanel::cell_rows("Slots", legend, rows)]
 }

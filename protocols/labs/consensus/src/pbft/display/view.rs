@@ -127,7 +127,7 @@ pub(crate) fn state_panels(cluster: &Cluster<'_, Pbft>) -> Vec<StatePanel> {
     let members = cluster.nodes_with_disks(Actor::replica).filter(|(id, ..)| cluster.settings.is_member(*id));
     let rows = members.map(|(id, replica, disk)| replica_log_row(id, disk, replica, &labels));
     let legend = "Number and colour show the view. Dashed: pre-prepared. Outline: prepared. Filled: committed. \
-        Ticked: executed.";
+        Tick: last executed.";
     let requests = StatePanel::cell_rows("Requests", legend, rows);
     let legend = "Each row shows what one replica has received from each sender for a sequence number. Outlined votes \
         differ from the majority.";

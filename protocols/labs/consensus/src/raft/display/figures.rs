@@ -24,7 +24,7 @@ const FIGURE_CITATION: &str = "Ongaro and Ousterhout, “In Search of an Underst
                       figure 16; the data points are from the same figure in Ongaro 2014, §9.3";
 
 const LEADERLESS_TIME_AXIS: Axis = Axis::logarithmic("time without a leader", "ms");
-const CUMULATIVE_CRASH_FRACTION_AXIS: Axis = Axis::linear("cumulative share of crashes", "");
+const CUMULATIVE_CRASH_FRACTION_AXIS: Axis = Axis::linear("crashes", "");
 
 /// A published curve over 1000 trials, given by its minimum, its 5th, 25th, 50th, 75th, 95th and 99th percentiles, and its
 /// maximum.
