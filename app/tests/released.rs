@@ -291,7 +291,10 @@ fn lesson_files_still_hold() {
 /// There are problems of each kind. The quick tests open them all, and check only the puzzle.
 #[test]
 fn problem_files_still_open_and_hold() {
-    for file in ["a61b44f", "c4d5c14"].into_iter().flat_map(|release| files(release, "practice", "", ".md")) {
+    for file in ["a61b44f", "c4d5c14", "25c1b36"]
+        .into_iter()
+        .flat_map(|release| files(release, "practice", "", ".md"))
+    {
         let mut state = State::at_welcome_screen(SavedState::default());
         state.open_file("problem.md", read(&file).as_bytes());
         assert!(state.assignment.is_some(), "{}", file.display());

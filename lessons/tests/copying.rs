@@ -65,7 +65,7 @@ fn disguised(text: &str) -> String {
 fn fingerprints_are_fresh() {
     let stages = Vec::from_iter((1..=STAGES.len()).map(stage));
     let table = fingerprint_table(&read("supplied/raft.py").unwrap(), &stages);
-    let path = format!("{ROOT}/src/assignment/similarity/solutions.txt");
+    let path = format!("{ROOT}/src/assignment/marking/similarity/solutions.txt");
     if std::env::var_os("UPDATE").is_some() {
         std::fs::write(&path, &table).unwrap();
     }

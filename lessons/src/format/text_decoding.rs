@@ -37,7 +37,7 @@ impl DecodedText {
             detector.feed(bytes, true);
             detector.guess(None, Utf8Detection::Allow).decode(bytes)
         });
-        if is_malformed || text.contains('\0') {
+        if is_malformed || text.trim_end_matches('\0').contains('\0') {
             return Err(
                 "this file is not text in a known encoding. Save it again with UTF-8 encoding".to_owned()
             );

@@ -41,7 +41,9 @@ fn is(entry: &SearchEntry, result: &str) -> bool {
         (("failure", part), SearchEntryKind::FailureGalleryEntry, _) => entry.label.contains(part),
         (("term", name), SearchEntryKind::GlossaryTerm, _) => entry.label == name,
         (("command", id), SearchEntryKind::AppCommand, [Action::Menu(key)]) => key.entry().id == id,
-        (("page", address), _, [Action::OpenText(link)]) => link.strip_prefix('#') == Some(address),
+        (("page", address), _, [Action::Navigate(page)]) => {
+            Page::from_link(&format!("#{address}")) == Some(*page)
+        }
         (("problem", id), _, _) => entry.problem().is_some_and(|problem| problem.id == id),
         _ => false,
     }

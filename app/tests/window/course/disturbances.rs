@@ -18,7 +18,7 @@ const FRAME_SECONDS: f64 = 0.1;
 enum Disturbance {
     PlayOn,
     /// An action of the window, such as a click on a chip or a mark.
-    Action(Action),
+    Action(Box<Action>),
 }
 
 /// What the learner sees of a step.
@@ -117,13 +117,17 @@ fn disturbances(state: &State) -> Vec<Disturbance> {
     let phrases = open(state).session().marked_phrases(playback);
     actions.extend(phrases.iter().filter_map(|phrase| phrase.mark.moment).min().map(Action::Seek));
 
-    actions.into_iter().map(Disturbance::Action).chain([Disturbance::PlayOn]).collect()
+    actions
+        .into_iter()
+        .map(|action| Disturbance::Action(Box::new(action)))
+        .chain([Disturbance::PlayOn])
+        .collect()
 }
 
 fn disturb(state: &mut State, disturbance: Disturbance) {
     if let Disturbance::Action(action) = disturbance {
-        let is_seek = matches!(action, Action::Seek(_));
-        state.apply_action(action);
+        let is_seek = matches!(*action, Action::Seek(_));
+        state.apply_action(*action);
         while state.playback.seek_target().is_some() {
             state.tick(0.0);
         }
@@ -172,8 +176,8 @@ fn check_step(start: &ActiveLesson, playback: &Playback) -> Result<(), String> {
 
     for disturbance in disturbances {
         // A copy is cheaper than solving the step again, but has nothing to undo.
-        let mut state = match disturbance {
-            Disturbance::Action(Action::Menu(MenuCommand::Undo)) => finished(false),
+        let mut state = match &disturbance {
+            Disturbance::Action(action) if **action == Action::Menu(MenuCommand::Undo) => finished(false),
             _ => state_at(&ending_lesson, &ending_playback),
         };
         disturb(&mut state, disturbance.clone());

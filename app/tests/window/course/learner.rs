@@ -106,7 +106,7 @@ impl Learner {
         } else if let Some(spec) = step.node_exercise() {
             self.be_the_node(spec)
         } else if let Some(task) = step.history_task() {
-            self.edit_history(&task)
+            self.edit_history(task)
         } else if step.solution.is_empty() {
             // The run plays on by itself after the prediction.
             self.watch_until_done();

@@ -301,7 +301,7 @@ fn a_found_failure_opens_with_the_edited_program_and_its_tab_stays() {
 fn a_phone_shows_an_answer_below_the_other_panes() {
     let mut window = failing_program(PHONE);
     click(&mut window, Role::Button, "Menu");
-    click(&mut window, Role::Button, "Debugger");
+    click(&mut window, Role::Button, "Debugger Shift+D");
     assert!(window.get_by_role(Role::MultilineTextInput).rect().height() > 200.0);
     click(&mut window, Role::Tab, "Values");
     assert!(window.query_by_role_and_label(Role::Tab, "Failure").is_none());

@@ -1,16 +1,16 @@
 //! Maelstrom's workloads: generating requests, interpreting responses, and the guarantees to check.
 //!
-//! Choose a [`Workload`]. Its [`WorkloadClient`] generates each [`Request`], and turns the response into a [`RequestOutcome`].
+//! Choose a [`Workload`]. Its [`WorkloadClient`] generates each [`WorkloadRequest`], and turns the response into a [`RequestOutcome`].
 //!
 //! Within the workspace, this crate depends only on `derive`. It knows nothing of transport, time, threads or I/O.
 //!
 //! ```
 //! use serde_json::json;
-//! use workload::{Request, RequestOutcome, Workload, WorkloadClient};
+//! use workload::{RequestOutcome, Workload, WorkloadClient, WorkloadRequest};
 //!
 //! let workload: Workload = "lin-kv".parse()?;
 //! let mut client = WorkloadClient::new(workload, 0, 1);
-//! let request = Request::parse(workload, "write", &["1", "2"])?;
+//! let request = WorkloadRequest::parse(workload, "write", &["1", "2"])?;
 //! assert_eq!(request.body, json!({"type": "write", "key": 1, "value": 2}));
 //! let outcome = client.handle_response(&request, &json!({"type": "write_ok", "in_reply_to": 7}));
 //! assert_eq!(outcome, Ok(RequestOutcome::Ok(vec![])));

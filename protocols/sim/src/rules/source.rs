@@ -61,7 +61,7 @@ mod tests {
     fn a_file_is_recognised_wherever_its_crate_was_built() {
         let path = "yours/src/client.rs";
         for built in [
-            "protocols/programs/yours/src/actors/client.rs",
+            "protocols/programs/yours/src/client.rs",
             "protocols\\yours\\src\\client.rs",
             "registry/potholes-yours-0.2.0/src/client.rs",
             "src/client.rs",
@@ -69,6 +69,6 @@ mod tests {
             assert!(is_same_file(path, built), "{built}");
         }
         assert!(!is_same_file(path, "yours/protocols/sim/src/client.rs"));
-        assert!(!is_same_file(path, "protocols/programs/yours/src/actors/node.rs"));
+        assert!(!is_same_file(path, "protocols/programs/yours/src/node.rs"));
     }
 }
