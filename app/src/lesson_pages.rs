@@ -246,7 +246,7 @@ fn step_section(
         lesson.id,
     );
     for note in &step.notes {
-        html += &note_as_html(&note, lesson, &app.state().playback)?;
+        html += &note_as_html(note, lesson, &app.state().playback)?;
     }
     Ok(html)
 }
@@ -343,7 +343,7 @@ mod tests {
     fn a_proof_keeps_its_anchor_and_links_to_its_runs() {
         let lesson = lessons::find("vote-remembered").unwrap();
         let mut state = State::restore(SavedState::default());
-        let html = note_as_html(&lesson.note("proof").unwrap().1, lesson, &state.playback).unwrap();
+        let html = note_as_html(lesson.note("proof").unwrap().1, lesson, &state.playback).unwrap();
         assert!(html.contains("id=\"proof\"") && html.contains("Pothole: Vote not persisted"));
         state
             .open_link_or_run_text(html.rsplit("href=\"./").next().unwrap().split('"').next().unwrap())

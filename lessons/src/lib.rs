@@ -3,7 +3,7 @@
 //! [`Lesson::parse`] reads a lesson, and [`check::check_lesson`] verifies it. To ship lessons with your own lab, pass them to
 //! `potholes::main_with_labs_and_lessons`.
 //!
-//! A lesson is a Markdown file ([`mod@file`]) that is either built in or loaded from a user's [`LessonFolder`]. `web/manual/lessons.md` explains how to
+//! A lesson is a Markdown file ([`format::file`]) that is either built in or loaded from a user's [`LessonFolder`]. `web/manual/lessons.md` explains how to
 //! write one. An [`Assignment`] is a similar file. Conditions ([`condition`]) are evaluated on a [`run::Playback`] at its current
 //! position, so the same conditions check both the learner's actions and the recorded solution. [`LessonSession`] tracks a learner's
 //! progress, and [`check`] replays the recorded solution in CI.

@@ -50,7 +50,7 @@ impl ToastQueue {
         self.visible_toasts.retain(|toast| toast.text != text);
         let read = BASE_DISPLAY_SECONDS + DISPLAY_SECONDS_PER_CHARACTER * text.chars().count() as f64;
         let seconds_left = if buttons.is_empty() { read } else { DISPLAY_SECONDS_WITH_BUTTONS };
-        self.visible_toasts.push(Toast { text, buttons: buttons, left: seconds_left });
+        self.visible_toasts.push(Toast { text, buttons, left: seconds_left });
         while self.visible_toasts.len() > MAX_TOASTS {
             // Toasts without buttons are dropped first.
             let oldest = self.visible_toasts.iter().position(|toast| toast.buttons.is_empty()).unwrap_or(0);

@@ -38,7 +38,7 @@
 //! | all isolation levels at once | `transactions`, then `real_time_order` if repeated values leave some undecided |
 //!
 //! Each result is a [`GuaranteeResult`] with a [`GuaranteeWitness`] if the guarantee holds, [`Counterexample`] if it is violated, or a reason
-//! if it is undecided. [`map`] projects the results onto the hierarchy of consistency models.
+//! if it is undecided. [`model_map`] projects the results onto the hierarchy of consistency models.
 
 mod counters;
 mod drains;
@@ -155,7 +155,7 @@ impl GuaranteeResult {
     }
 
     /// Renumbers the operations in the witness and the counterexample to match the history file. The checked history starts with
-    /// `synthetic_count` operations that only set initial values and are not in the file (see [`ImportedHistory::made_up`]). They
+    /// `synthetic_count` operations that only set initial values and are not in the file (see [`ImportedHistory::synthetic_operations`]). They
     /// are removed, and later indexes shift down.
     pub fn renumbered_to_match_file(mut self, synthetic_count: u32) -> Self {
         let synthetic_count = u64::from(synthetic_count);

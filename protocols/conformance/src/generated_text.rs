@@ -238,7 +238,7 @@ impl LabTextSample {
             }
         }
         let commands = trace.timeline.marks.iter().filter_map(|mark| mark.command.as_ref());
-        commands.for_each(|command| self.add_command(lab, &command));
+        commands.for_each(|command| self.add_command(lab, command));
     }
 
     fn add_command(&mut self, lab: &dyn Lab, command: &Command) {

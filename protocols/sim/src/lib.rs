@@ -78,22 +78,18 @@
 //! |-|-|
 //! | [`prelude`] | the imports that a small lab needs |
 //! | [`time`], [`ids`] | [`Time`] and [`Span`]; [`ActorId`] (`n1`, `c1`), [`MessageId`], [`OperationId`] and [`EventId`] |
-//! | [`protocol`](mod@protocol) | the traits that a protocol implements, and the [`Event`]s that it handles |
-//! | [`context`] | the effects that a handler can have: [`Context`] |
+//! | [`protocol`](mod@protocol) | the traits that a protocol implements, the [`Event`]s that it handles, and a handler's [`Context`] |
 //! | [`command`] | the [`Command`]s that users, scripts, lessons and fault injection apply to a run, and their parser |
-//! | [`sites`] | groups of nodes and clients, such as regions, and the latencies between them |
-//! | [`parameter`], [`code`] | a lab's parameters and potholes (planted bugs); a user's program |
 //! | [`names`] | display titles and aliases for a lab's IDs |
-//! | [`roster`], [`whiteboard`], [`rules`] | each actor's part; the lab's picture; its rule card |
+//! | [`whiteboard`], [`rules`] | the lab's picture; its rule card |
 //! | [`kit`] | helpers that labs share, such as common settings, the standard faults and metrics |
 //! | [`client`] | a client that sends requests, retries them and eventually gives up |
-//! | [`lab`] | the type-erased [`Lab`] and [`Simulation`], and a lab's metadata |
+//! | [`lab`] | the type-erased [`Lab`] and [`Simulation`], and a lab's metadata, settings, roster and program |
 //! | [`figure`] | time-series charts of a run, and published figures that a lab reproduces |
-//! | [`view`], [`timeline_data`], [`trace`], [`facts`] | the cluster at one moment; the timeline's data; the complete record |
+//! | [`view`], [`trace`] | the cluster at one moment; the complete record, with its hash and the timeline's data |
 //! | [`world`] | the simulation engine |
-//! | [`chaos`] | seeded random injection of the faults that a lab tolerates |
-//! | [`digest`], [`random`] | the trace hash; random values derived from keys |
-//! | [`chunked_vec`], [`paged_vec`] | growable lists: one whose clones share their contents, and one that never moves its items |
+//! | [`environment`] | the simulated clocks, disks and sites, and seeded randomness |
+//! | [`collections`] | ordered maps and sets, and lists that are cheap to copy |
 
 extern crate self as sim;
 

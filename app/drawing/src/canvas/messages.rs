@@ -284,7 +284,7 @@ impl CanvasPainter<'_> {
 
     fn paint_broadcast_lines(&mut self, geometry: &NetworkGeometry) {
         for fan in &geometry.fans {
-            let Some(messages) = geometry.messages.get(fan.couriers.clone()) else { continue };
+            let Some(messages) = geometry.messages.get(fan.messages.clone()) else { continue };
             let colour = messages
                 .first()
                 .map_or(self.palette.link, |message| primitives::role_colour(self.palette, message.rank));

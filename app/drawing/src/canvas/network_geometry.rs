@@ -74,7 +74,7 @@ const MESSAGE_HEAD_START: f32 = 18.0;
 /// A message in flight, with the geometry needed to draw it.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct DrawnMessage {
-    /// The message's index in the cluster view's list of in-flight messages, [`ClusterView::flights`].
+    /// The message's index in the cluster view's list of in-flight messages, [`ClusterView::in_flight`].
     pub flight: usize,
     /// The message's position, in scene coordinates.
     pub at: Pos2,
@@ -103,8 +103,8 @@ pub struct DrawnMessage {
 pub struct BroadcastMessageGroup {
     /// The sender's position.
     pub from: Pos2,
-    /// The indices of the broadcast's messages in [`NetworkGeometry::couriers`].
-    pub couriers: std::ops::Range<usize>,
+    /// The indices of the broadcast's messages in [`NetworkGeometry::messages`].
+    pub messages: std::ops::Range<usize>,
     /// The position of the one label that all the broadcast's messages share, in scene coordinates.
     pub label: Pos2,
 }
@@ -194,7 +194,7 @@ impl NetworkGeometry {
         let regions = scene.arrangement.regions.clone();
         let links = scene.visible_links();
         let losses = scene.recent_lost_message_markers(&links);
-        Self { regions, links, messages: messages, fans, dots, losses }
+        Self { regions, links, messages, fans, dots, losses }
     }
 }
 
@@ -548,7 +548,7 @@ impl NetworkGeometryInputs<'_> {
                 let sum =
                     messages[start..end].iter().fold(Vec2::ZERO, |sum, message| sum + (message.at - from.at));
                 let label = from.at + sum / (end - start) as f32;
-                fans.push(BroadcastMessageGroup { from: from.at, couriers: start..end, label });
+                fans.push(BroadcastMessageGroup { from: from.at, messages: start..end, label });
             }
             start = end;
         }

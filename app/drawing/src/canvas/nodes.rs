@@ -1,4 +1,4 @@
-//! Paints nodes (discs) and clients (squares). Their text is placed by [`texts`](super::texts).
+//! Paints nodes (discs) and clients (squares). Their text is placed by [`super::text_layout`].
 //!
 //! A node's ring shows its role: thick with a crown for a leader, a hollow crown for a stale leader, and dashed for a
 //! candidate. The arc around the ring is the time left on its timer, and a ring in the accent colour marks the selection.
@@ -235,7 +235,7 @@ impl<'a> CanvasPainter<'a> {
         }
     }
 
-    /// Like [`CanvasPainter::paint_actor_texts`], but for a canvas with frames (`regions`) around sites or groups. Text that is
+    /// Paints the actors' text. `regions` are the frames around sites or groups. Text that is
     /// painted on a backdrop uses the frame's fill colour when it lies inside a frame.
     pub(super) fn paint_texts_in_regions(
         &mut self,

@@ -575,7 +575,7 @@ impl std::fmt::Display for NetworkGeometryDump<'_> {
             )?;
         }
         for fan in &geometry.fans {
-            writeln!(f, "fan of {}", fan.couriers.len())?;
+            writeln!(f, "fan of {}", fan.messages.len())?;
         }
         for loss in &geometry.losses {
             writeln!(f, "lost {} {:?} {:.0} %", loss.message, loss.end, loss.age * 100.0)?;

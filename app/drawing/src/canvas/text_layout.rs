@@ -75,7 +75,7 @@ pub struct PlacedText {
 
 /// The label of an in-flight message, drawn in a rounded box (a pill) that moves along the link.
 pub struct MessageLabelPill {
-    /// The index of the labelled message in [`NetworkGeometry::couriers`], the list of messages being drawn.
+    /// The index of the labelled message in [`NetworkGeometry::messages`], the list of messages being drawn.
     pub courier: usize,
     pub rect: Rect,
     /// The laid-out label.
@@ -95,7 +95,7 @@ pub struct QueueLengthIndicator {
 pub struct PlacedCanvasTexts {
     /// All text other than message pills, such as actor names, captions and queue lengths.
     pub texts: Vec<PlacedText>,
-    /// The labels of in-flight messages, in the same order as the list of drawn messages, [`NetworkGeometry::couriers`].
+    /// The labels of in-flight messages, in the same order as the list of drawn messages, [`NetworkGeometry::messages`].
     pub pills: Vec<MessageLabelPill>,
     /// The queue length indicators drawn beside actors that have a non-empty queue.
     pub stacks: Vec<QueueLengthIndicator>,
@@ -780,13 +780,13 @@ impl TextPlacer<'_> {
             return;
         }
         for fan in inputs.placed.fans.iter().take(MAX_BROADCAST_LABELS) {
-            let first = inputs.placed.messages.get(fan.couriers.start);
+            let first = inputs.placed.messages.get(fan.messages.start);
             let Some(flight) = first.and_then(|message| inputs.scene.view.in_flight.get(message.flight))
             else {
                 continue;
             };
             self.text_buffer.clear();
-            let _ = write!(self.text_buffer, "{} ×{}", flight.label, fan.couriers.len());
+            let _ = write!(self.text_buffer, "{} ×{}", flight.label, fan.messages.len());
             let galley =
                 self.lay_out_text_buffer(LabelStyle::proportional(TextSize::Small, FontWeight::Medium));
             let rect = Rect::from_center_size(inputs.to_screen * fan.label, galley.size());

@@ -1,4 +1,4 @@
-//! Painting helpers for strips and charts: text that is truncated to fit, and fills and outlines styled by [`Emphasis`].
+//! Painting helpers for diagrams and charts: text that is truncated to fit, fills and outlines.
 
 use actions::text_format::truncate_with_ellipsis;
 use eframe::egui::{

@@ -7,7 +7,7 @@
 //!
 //! Paint callbacks are ignored, since this program has none. Textures are clamped at their edges.
 //!
-//! [`picture()`] runs a UI for a few frames and returns the last one. [`SoftwareRenderer`] is for callers that manage their own
+//! [`take_screenshot`] runs a UI for a few frames and returns the last one. [`SoftwareRenderer`] is for callers that manage their own
 //! context, and [`encode_png`] encodes an image.
 
 #![allow(clippy::disallowed_methods, reason = "pixels are made here, of any colour")]

@@ -32,7 +32,7 @@ pub struct Palette {
     pub link: Color32,
     /// The accent colour, for anything actionable or selected.
     pub accent: Color32,
-    /// The colour of text on an accent-coloured ([`Palette::act`]) background.
+    /// The colour of text on an accent-coloured ([`Palette::accent`]) background.
     pub on_accent: Color32,
     /// The colour of a leader, coordinator or primary.
     pub leader: Color32,

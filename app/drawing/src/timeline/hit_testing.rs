@@ -162,7 +162,7 @@ fn command_heading(names: DisplayNames, timeline: &TimelineData, executed: &Exec
         .is_some_and(|last| last != ModeCommand::Off);
 
     let clause =
-        executed.command.as_ref().map(|command| run::moves::describe_command(names, &command, is_move));
+        executed.command.as_ref().map(|command| run::moves::describe_command(names, command, is_move));
     capitalized(&clause.unwrap_or_else(|| executed.describe(names)))
 }
 

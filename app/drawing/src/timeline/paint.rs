@@ -470,7 +470,7 @@ impl<'a> TimelinePainter<'a> {
                 match mark.command.as_ref().filter(|_| has_room) {
                     Some(Command::Set { .. }) if mark.nothing_to_do => "setting unchanged".to_owned(),
                     Some(_) if mark.nothing_to_do => format!("{word} had no effect"),
-                    Some(command) if let Some(target) = flag_target(&command) => {
+                    Some(command) if let Some(target) = flag_target(command) => {
                         format!("{word} {}", target.trim_start_matches('@'))
                     }
                     _ => word.to_owned(),

@@ -1,4 +1,4 @@
-//! Replays a run from many points with different random choices to find its point of no return. See [`run::fate::FailureForecaster`].
+//! Replays a run from many points with different random choices to find its point of no return. See [`run::explain::failure_forecast::FailureForecaster`].
 
 use run::explain::failure_forecast::{FailureForecaster, ForecastSamplingPlan};
 

@@ -47,7 +47,6 @@ pub struct SearchAttemptCounts {
     pub(crate) has_used_budget: bool,
     /// Whether no run so far has had a request.
     pub is_idle: bool,
-    #[cfg_attr(target_arch = "wasm32", expect(dead_code, reason = "only the command line reports it"))]
     pub shrinking_event_count: u64,
 }
 

@@ -35,11 +35,9 @@ pub(crate) struct HistoryAttempt {
 
 impl HistoryAttempt {
     pub(crate) fn begin(step: &LessonStep) -> Option<Box<Self>> {
-        if step.history_task().is_none() {
-            return None;
-        }
+        let task = step.history_task()?;
         run::on_demand::call(|| {
-            let task = step.history_task()?.clone();
+            let task = task.clone();
             let editor = HistoryEditor::new(task.setup, task.goal.first_model());
             Some(Box::new(Self { editor, goal: task.goal, solution: task.solution }))
         })

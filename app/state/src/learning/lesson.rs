@@ -503,7 +503,6 @@ impl ActiveLesson {
         if signal == Some(StepPhaseChange::StepDone) {
             self.save_progress(saved);
         }
-        if signal.is_some() {}
         signal
     }
 

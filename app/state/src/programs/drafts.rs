@@ -2,7 +2,7 @@
 //!
 //! A draft need not compile. Drafts are stored in `SavedState::programs`, so they are merged between tabs and recovered from damaged
 //! storage in the same way as a lab's program. A stage of a challenge starts from the draft of the stage before it
-//! ([`lessons::session::staged_challenges`]), and never writes to that draft.
+//! (`lessons::session::staged_challenges`), and never writes to that draft.
 //!
 //! The editor shows the draft while the nodes run a program that it descends from, so Back, Forward, Undo and a reload all keep it
 //! in view. Any other program, such as a solution, is shown in its place. Editing that one backs the draft up. A program from a

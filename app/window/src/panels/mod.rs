@@ -1,6 +1,6 @@
 //! The panels around the canvas. Each paints the state it is given and reports user input as actions. None modifies the run.
 //!
-//! `workbench`, `failures`, `debugger`, `learning`, `problems` and [`pages`] each show the part of [`state`](state) that has the same
+//! `workbench`, `failures`, `debugger`, `learning`, `problems` and [`pages`] each show the part of [`state`] that has the same
 //! name, and [`code`] shows `programs`. The other modules, such as [`top_bar`], belong to the whole window.
 
 pub(crate) mod code;

@@ -429,7 +429,7 @@ impl KafkaChecker<'_> {
                 attempted_send_ops.iter().copied().find(|op_index| outcome(op_index) == Outcome::Ok);
             let (failed, first_poll_op) = (attempted_send_ops.first().copied(), *first_poll_op);
             if offsets.len() > may_be.max(1) {
-                let all = join_as_prose_list(&offsets.keys().map(ToString::to_string).collect::<Vec<_>>());
+                let all = join_as_prose_list(offsets.keys().map(ToString::to_string).collect::<Vec<_>>());
                 let op_indexes = Vec::from_iter(attempted_send_ops.iter().chain(offsets.values()).copied());
                 self.report_anomaly(G::NoDuplicateMessage, &op_indexes, |checker| {
                     let LogMessage { value, log_index, .. } = &checker.messages[message_index];

@@ -159,7 +159,7 @@ pub(crate) fn played_moves(trace: &Trace, names: DisplayNames, event_count: Even
     let entry = marks.iter().rposition(|mark| sim::command::moves::record(trace, mark.event).is_none());
     let played = marks[entry.map_or(0, |index| index + 1)..].iter().filter_map(|mark| {
         let command = mark.command.as_ref()?;
-        let mut sentence = wording::describe(names, &command).1;
+        let mut sentence = wording::describe(names, command).1;
         let arrow = sim::command::moves::record(trace, mark.event)
             .and_then(|record| trace.timeline.arrow(record.message?));
         let is_lost =
@@ -169,7 +169,7 @@ pub(crate) fn played_moves(trace: &Trace, names: DisplayNames, event_count: Even
         }
 
         Some(PlayedMove {
-            kind: MoveKind::of(&command),
+            kind: MoveKind::of(command),
             sentence,
             event: mark.event,
             position: RunPosition::end_of(mark.at),

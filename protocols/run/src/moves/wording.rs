@@ -78,8 +78,8 @@ pub fn describe_command(names: DisplayNames, command: &Command, is_move: bool) -
 
 /// Like [`describe_command`], for a command in `trace`.
 pub fn describe_executed(trace: &Trace, mark: &ExecutedCommand) -> String {
-    match sim::command::moves::record(trace, mark.event).and_then(|_| mark.command.as_ref()) {
-        Some(command) => describe_command(trace.names(), &command, true),
+    match sim::command::moves::record(trace, mark.event).and(mark.command.as_ref()) {
+        Some(command) => describe_command(trace.names(), command, true),
         None => mark.describe(trace.names()),
     }
 }

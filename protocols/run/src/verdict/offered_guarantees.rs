@@ -90,7 +90,7 @@ pub(crate) fn settings_after_each_change(
         });
     marks.filter_map(move |mark| {
         let Command::Set { parameter, value } = mark.command.as_ref()? else { return None };
-        parameters.set(&parameter, &value).ok().map(|_| parameters.clone())
+        parameters.set(parameter, value).ok().map(|_| parameters.clone())
     })
 }
 

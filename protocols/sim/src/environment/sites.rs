@@ -136,7 +136,7 @@ pub fn expand_sites_in_recorded_commands<'a>(
         if let Command::Site { name, who } = &command {
             sites.set_members(name, who);
         }
-        given.extend(sites.expand_command(&command, &[], &|_| None).into_iter().map(|one| (one, record)));
+        given.extend(sites.expand_command(command, &[], &|_| None).into_iter().map(|one| (one, record)));
     }
     given
 }

@@ -1,7 +1,7 @@
 //! What each actor is for: broker, consumer, database and so on.
 //!
 //! An actor's [`ActorKind`] follows from the lab's settings and stays the same while it runs, unlike its
-//! [`Role`](crate::story::Role) (leader, follower). The roster is used for display only, and never affects a run.
+//! [`Role`](crate::trace::timeline_data::Role) (leader, follower). The roster is used for display only, and never affects a run.
 
 mod prefix_ids;
 

@@ -17,7 +17,7 @@ pub enum NameKind {
     Field,
     /// A kind of message.
     Message,
-    /// A role: the label of a [`Role`](crate::story::Role), or the word in a selector such as `@leader`.
+    /// A role: the label of a [`Role`](crate::trace::timeline_data::Role), or the word in a selector such as `@leader`.
     Role,
     /// A state panel below the cluster diagram, identified by [`StatePanel::title`](crate::view::StatePanel::title).
     StatePanel,

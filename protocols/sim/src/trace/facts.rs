@@ -299,12 +299,12 @@ impl FactLog {
         )
     }
 
-    /// Returns the index of the first significant fact (see [`FactRecord::matters`]) at or after index `from`.
+    /// Returns the index of the first significant fact (see [`FactRecord::is_key_event`]) at or after index `from`.
     pub fn next_significant_fact_index(&self, from: usize) -> Option<usize> {
         (from..self.len()).find(|index| self.is_significant(*index))
     }
 
-    /// Returns the index of the last significant fact (see [`FactRecord::matters`]) before index `before`.
+    /// Returns the index of the last significant fact (see [`FactRecord::is_key_event`]) before index `before`.
     pub fn previous_significant_fact_index(&self, before: usize) -> Option<usize> {
         (0..before.min(self.len())).rev().find(|index| self.is_significant(*index))
     }

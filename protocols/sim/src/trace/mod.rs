@@ -3,7 +3,7 @@
 //! The trace is not part of a run's state. A [`TraceRecorder`] writes it once, when the run first executes. A replay from a
 //! keyframe uses a recorder that is silent or collects only notes.
 //!
-//! Runs often have a million events, so the large lists ([`EventLog`], [`FactLog`], [`crate::story::MessageArrows`]) are stored packed
+//! Runs often have a million events, so the large lists ([`EventLog`], [`FactLog`], [`timeline_data::MessageArrows`]) are stored packed
 //! and return their items by value.
 
 pub mod coverage;

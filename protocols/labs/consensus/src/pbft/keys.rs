@@ -3,7 +3,7 @@
 //! Every actor has a key pair and knows all public keys, and no actor can sign without the private key. That is all the
 //! protocol needs from cryptography, and here the cryptography is real: digests are SHA-512 truncated to 256 bits, and
 //! signatures use [`super::signature_schemes`]. Honest code signs only through `sign`, which takes the signer's identity from the
-//! kernel. Byzantine messages are signed in [`super::lies`], with the replica's own key or with a key that an attacker could
+//! kernel. Byzantine messages are signed in [`super::byzantine`], with the replica's own key or with a key that an attacker could
 //! derive.
 //!
 //! A signature costs ten to a hundred times as much as the rest of an event, so [`Keyring`] caches results: each signature is

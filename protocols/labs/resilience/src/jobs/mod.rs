@@ -23,7 +23,7 @@
 //! and a replay that does not match the history fails only that task (see the settings `retries` and `on_mismatch`). Unlike in
 //! Temporal, a workflow whose first task times out too often is dead-lettered, because it may be what crashes the workers.
 //!
-//! # External services ([`tool`])
+//! # External services ([`external_service`])
 //! The payment service deduplicates requests by idempotency key. The email service does not.
 //!
 //! # What is checked

@@ -12,7 +12,7 @@
 //! One node issues strictly increasing timestamps. It persists an upper limit in advance, and resumes above
 //! that limit after a restart.
 //!
-//! # Transactions (§2.2, figure 6; [`worker`], [`worker::Phase`])
+//! # Transactions (§2.2, figure 6; [`worker`], [`worker::TransactionPhase`])
 //!
 //! A transaction gets a start timestamp and reads. It then prewrites each account, which fails if the account
 //! is locked or has been written since the start timestamp. Finally it gets a commit timestamp and replaces

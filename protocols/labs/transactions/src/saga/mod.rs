@@ -14,7 +14,7 @@
 //!
 //! # The saga log (the paper, section 4)
 //!
-//! See [`log::Record`]. After a restart, the orchestrator finds each order's current step in the log and
+//! See [`log::LogRecord`]. After a restart, the orchestrator finds each order's current step in the log and
 //! requests it again.
 //!
 //! # Exactly-once effects

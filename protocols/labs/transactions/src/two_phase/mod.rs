@@ -36,7 +36,7 @@
 //!
 //! [`coordinator::Coordinator`] sends each participant its part, requests votes once all have executed,
 //! decides and announces the outcome. [`coordinator::TransactionPhase`] tracks its progress. [`shard::Shard`] is a
-//! participant, which executes its part under locks and tracks it in a [`shard::Stage`]. [`log::LogRecord`]
+//! participant, which executes its part under locks and tracks it in a [`shard::ParticipantStage`]. [`log::LogRecord`]
 //! lists the log records and says which are forced.
 //!
 //! # Presumed abort (R*, section 3)

@@ -79,7 +79,7 @@ pub(super) fn notes(source: &Source<'_>) -> Vec<(EventId, String)> {
             trace.event(*event).is_some_and(|record| matches!(record.kind, EventKind::Timer(_)))
         };
 
-        let (kind, _) = sim::command::moves::split_timer(&timer);
+        let (kind, _) = sim::command::moves::split_timer(timer);
         let title = names.title(NameKind::Timer, names.id_for_alias(NameKind::Timer, kind));
         notes.extend(of_move.find(is_timer).map(|event| (event, format!("{title} timer"))));
     }
