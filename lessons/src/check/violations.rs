@@ -1,4 +1,6 @@
 //! Finds what goes wrong in a lesson's run without the lesson saying so: an error in the nodes' program, or a violation.
+//!
+//! A violation is followed through the steps that continue its run, and there is a warning if none of them mentions it.
 
 use run::Playback;
 use run::story::Harm;

@@ -1,6 +1,10 @@
 //! “Be the node” exercises in lessons: the `exercise:` line that names one, and the runs that show a mistake's harm.
 //!
 //! The exercises belong to the labs (see [`sim::lab::cases`]), so everything here reaches them through [`run::on_demand`].
+//!
+//! A seed picks a situation, and seeded runs are played until a handler is called in it. The answer is read from what that
+//! handler did. The situation separately lists the wrong choices, each with a run that shows its harm, so
+//! `tests/node_exercises.rs` can compare the two.
 
 use std::fmt;
 use std::str::FromStr;

@@ -1,6 +1,10 @@
 //! A small history of reads and writes that a learner edits, and the consistency models that it satisfies.
 //!
 //! The window's history editor shows it on a page of its own, and in lesson steps that set a [`Task`].
+//!
+//! Every edit keeps each written value unique to its key, because only then are the `check` crate's verdicts exact. The checkers
+//! also supply the orders and the counterexamples, except each client's order under causal consistency, which `client_order`
+//! finds.
 
 mod client_order;
 mod edit;

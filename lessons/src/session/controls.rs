@@ -1,6 +1,8 @@
 //! Performs a step's controls, and plays the run just long enough to show their effect.
 //!
 //! Time passes only after a press, so thinking costs the learner nothing. `lesson check` replays solutions at the same pace.
+//!
+//! Pauses are decided in simulated time, so the pace does not depend on the frame rate.
 
 use std::collections::VecDeque;
 

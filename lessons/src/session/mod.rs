@@ -7,6 +7,10 @@
 //! Every step starts from the run that `lesson check` verified, whatever the learner did in the step before it.
 //!
 //! This file has the session's state and its phases. The other files each add the methods for one job.
+//!
+//! A learner's own solution gets its own outcome if every mark of the explanation matches, the same choice is correct, and no
+//! setting has changed that the step does not offer. In a step with a button, it must also have the button's commands. Otherwise
+//! it gets the checked outcome. A run of the learner's program always gets its own.
 
 mod actions;
 mod answers;

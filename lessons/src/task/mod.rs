@@ -1,4 +1,7 @@
 //! What a step gives the learner to work with: its `controls:` lines, and the `missed:` lines that say when to start again.
+//!
+//! The keys `goal:`, `controls:` and `missed:` count only after a step's first instruction, where older files could not have
+//! prose. The exception is a `controls:` line that parses and names an actor or has choices.
 
 pub(crate) mod line;
 mod offer;

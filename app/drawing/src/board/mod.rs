@@ -2,6 +2,10 @@
 //!
 //! `layout` places everything, `card`, `inbox` and `footer` paint it, and `input` collects what the learner does. This file turns
 //! that into actions, and decides which move is previewed and where the focus goes.
+//!
+//! A preview moves nothing: each inbox keeps one place free for the messages that a move would send, and with a mouse the line
+//! below the cards has a fixed height. A move's own control previews nothing until the pointer or the focus leaves, or the next
+//! move's effect would hide this one's result.
 
 mod card;
 mod footer;

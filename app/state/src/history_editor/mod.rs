@@ -1,6 +1,9 @@
 //! The history editor, on its own page and in a lesson's step.
 //!
 //! Everything that parses or checks a history is reached through `run::on_demand`, which keeps it out of the first load.
+//!
+//! The page's address holds the whole history, so nothing is saved. During a drag, each frame applies the total movement to the
+//! history as it was when the drag began. The verdicts follow at once, but only the drop can be undone or complete a step.
 
 pub mod address;
 pub mod editor;

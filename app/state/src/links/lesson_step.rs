@@ -1,4 +1,7 @@
 //! Takes a lesson's step, which a link has just opened at its start, to where the link's sender was.
+//!
+//! A step that was done is skipped, so it earns no progress. The address bar leaves that out, so a reload starts the step again.
+//! If the sender was past a question but not yet done, the link stays at the question.
 
 use actions::LessonAction;
 use lessons::StepPhase;

@@ -1,4 +1,7 @@
 //! Reads the [`View`] from the window for a link, and shows the view that a link describes.
+//!
+//! A story needs the run's future, so a link from one of its steps says how far to simulate (`played=`) before returning to the
+//! moment.
 
 use actions::{
     Answer, CHARTS_TAB_ID, ExtraPictureId, MESSAGES_TAB_ID, PictureId, Selection, SidePanelTab,

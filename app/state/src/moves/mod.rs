@@ -1,4 +1,8 @@
 //! Move mode, in which the learner is the network: entering and leaving it, the board, the preview, and making or playing moves.
+//!
+//! A preview is computed once. If the move completes a request, it also checks the history on a copy of the run, unless that has
+//! over 20,000 events. Time does not pass, so Play makes one move at a time: from a lesson's solution, from the rest of the run,
+//! or as a network without faults would.
 
 mod effects;
 mod requests;

@@ -1,4 +1,6 @@
 //! The browser's history, as the app sees it. Each run that is opened has an entry, and so has each page that covers a run.
+//!
+//! Entries are recorded once per frame, so a click with several effects adds only one.
 
 use crate::State;
 use actions::Action;

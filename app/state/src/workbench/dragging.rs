@@ -1,4 +1,7 @@
 //! Drags of a picture's handles. However many values a gesture passes through, it leaves one edit of the run.
+//!
+//! A grip repeats its request in every frame while it is held, so a picture that disappears ends the gesture. A rewritten run has
+//! new event IDs, so a lesson step with `drag=` begins at event 0. Other steps, and assignments, have no grips.
 
 use actions::HandleDrag;
 use run::Run;

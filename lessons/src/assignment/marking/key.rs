@@ -2,6 +2,9 @@
 //!
 //! The teacher's file has a `key:` line. In the students' copy, a `key-id:` line takes its place, with a one-way hash of the key.
 //! Variants and exercises are drawn from that ID, so both files ask the same questions, but only the key unlocks the answers.
+//!
+//! The hash is an HMAC under the key, and it seeds a generator that no lesson or unkeyed file uses. `Scheme` gives or marks
+//! answers only if the file's key derives the ID from which it drew the questions.
 
 use crate::assignment::LineError;
 use crate::assignment::format::header::{header_entries, header_range};

@@ -1,4 +1,7 @@
 //! Looks ahead to how a lesson's step will end, so that its figures can be laid out for that and stay still while they grow.
+//!
+//! When a step begins, its solution is replayed on a fork, and each figure takes the zoom, spacing and position that its ending
+//! needs. A figure that outgrows them is fitted afresh.
 
 use lessons::StepPhase;
 use run::Playback;

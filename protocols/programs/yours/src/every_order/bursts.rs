@@ -1,6 +1,9 @@
 //! A **burst** lasts while some node's message to itself is waiting. In a timed run that message joins the node's queue as the
 //! handler ends, so whatever has reached the node by then goes first. But a burst is short, and a message that is sent during it
 //! normally arrives after it. The search allows no more than that, or it would blame programs for orders that cannot happen.
+//!
+//! That rule is dropped if the processing times could add up to the shortest latency. Other actors move in between only if an
+//! invariant or a checker could tell.
 
 use super::World;
 use super::actors::Envelope;

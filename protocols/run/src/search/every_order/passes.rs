@@ -1,5 +1,8 @@
 //! A check has up to two passes. The first makes the moves of the ordinary board, so its failing runs are short and easy to read.
 //! If a timed run can have orders that those moves cannot express, the second makes the moves of [`Granularity::All`].
+//!
+//! The second runs only if a node has sent itself a message, a sync was pending at the start, or a crashed node could miss a
+//! message on a FIFO link. Its answer replaces the first only if it has a shorter failure, a new outcome or a worse outlook.
 
 use super::{Answer, Check, Counts, Goal, Options, Outlook, Refusal, Scope, history};
 use crate::Playback;

@@ -1,4 +1,7 @@
 //! Finds the lines of a lab's source code that implement a rule or a pothole.
+//!
+//! A pothole, or a rule that has not fired, is located by searching the source for its ID. The web app fetches that source on
+//! demand, as `source-LAB.txt`.
 
 use sim::lab::code::TokenKind;
 use sim::rules::{RuleFiring, SourceFile};

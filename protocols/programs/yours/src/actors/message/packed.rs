@@ -1,5 +1,7 @@
 //! The body of a message between two Python nodes. It is measured and hashed exactly like its JSON, which is built only if
 //! somebody looks at the message.
+//!
+//! A body that a packet cannot hold is converted at once, and only that conversion reports errors.
 
 use super::sizes::Sizes;
 use python::{Packet, Token};

@@ -1,6 +1,8 @@
 //! Finds the role and the term that a program declares, in `self`, in nested objects or in properties.
 //!
 //! Looking never changes a run. A property that does more than return an attribute runs on a copy of the machine.
+//!
+//! The path to the role is cached, so reading it after an event takes a few lookups.
 
 use super::host::{new_node_list, node_name};
 use super::tree::TASK_CLASSES;
