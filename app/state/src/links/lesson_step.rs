@@ -17,11 +17,9 @@ impl State {
     /// Whether a link may show the open step as done. An exercise or a program is for the receiver to solve.
     fn can_link_complete_step(&self) -> bool {
         let Some(open) = &self.lesson else { return false };
-        let has_exercise =
-            open.attempt.is_some() || open.node_attempt.is_some() || open.history_attempt.is_some();
-        let has_program =
-            open.current_step().is_programming_exercise() || self.playback.run().parameters.code().is_some();
-        !has_exercise && !has_program
+        let step = open.current_step();
+        let has_program = step.is_programming_exercise() || self.playback.run().parameters.code().is_some();
+        step.is_about_run() && !has_program
     }
 
     /// Shows the run and the moment of `link`, unless they would answer a question that is still open. Returns whether they are shown.

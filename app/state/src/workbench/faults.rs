@@ -1,6 +1,6 @@
 //! Maps a fault's key or button and the selection to a command. The same button injects a fault and heals it.
 //!
-//! The menus of the selection's card are drawn from `action::fault_controls`.
+//! The menus of the selection's card are drawn from `actions::fault_controls`.
 
 use std::sync::Arc;
 

@@ -209,7 +209,6 @@ impl Name {
         Self { detail: NameDetails::Message { paper_name }, ..self }
     }
 
-    /// The name that [`Name::with_paper_name`] set, if any.
     /// Marks a setting that an engineer would ask about first, so that every story states it, even at its default.
     pub const fn always_stated(self) -> Self {
         Self { is_always_stated: true, ..self }
@@ -230,6 +229,7 @@ impl Name {
         self.is_gradual
     }
 
+    /// The name that [`Name::with_paper_name`] set, if any.
     pub fn paper_name(&self) -> Option<&'static str> {
         match self.detail {
             NameDetails::Message { paper_name } => Some(paper_name),
