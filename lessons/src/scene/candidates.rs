@@ -1,8 +1,8 @@
 //! The candidates of a question that is answered by pointing: the choices that are written as `- text (@ TARGET)`.
 //!
-//! The parser moves the target out of the choice's text, so answers, grading and static pages see an ordinary question.
-//! Candidates are resolved among the events before the question, so they stay put while the run plays on. A figure only offers
-//! their outlines, and the lesson panel paints them and takes the input.
+//! The parser removes the target from the choice's text, so answers, grading and static pages see an ordinary question. Targets
+//! are matched only against the events before the question, so candidates do not move as the run continues. A figure reports each
+//! candidate's outline, and the lesson panel draws it and handles the input.
 
 use run::Playback;
 use run::pictures::diagram::{Anchor, MessageDiagram};

@@ -8,9 +8,10 @@
 //!
 //! This file has the session's state and its phases. The other files each add the methods for one job.
 //!
-//! A learner's own solution gets its own outcome if every mark of the explanation matches, the same choice is correct, and no
-//! setting has changed that the step does not offer. In a step with a button, it must also have the button's commands. Otherwise
-//! it gets the checked outcome. A run of the learner's program always gets its own.
+//! If the learner solves a step in their own way, its text is rendered from their run when it still applies: every mark of the
+//! explanation matches, the same choice is correct, and only settings that the step offers have changed. If the step has a
+//! button, the run must also contain the button's commands. Otherwise the text is rendered from the verified run. A run of the
+//! learner's own program is always used.
 
 mod actions;
 mod answers;

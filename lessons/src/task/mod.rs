@@ -1,7 +1,8 @@
 //! What a step gives the learner to work with: its `controls:` lines, and the `missed:` lines that say when to start again.
 //!
-//! The keys `goal:`, `controls:` and `missed:` count only after a step's first instruction, where older files could not have
-//! prose. The exception is a `controls:` line that parses and names an actor or has choices.
+//! In older files, prose before a step's first instruction may start with `goal:`, `controls:` or `missed:`, so those keys are
+//! read as instructions only after that point. A `controls:` line may come earlier if it is valid, and either names an actor or
+//! offers choices.
 
 pub(crate) mod line;
 mod offer;

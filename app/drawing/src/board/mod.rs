@@ -3,9 +3,9 @@
 //! `layout` places everything, `card`, `inbox` and `footer` paint it, and `input` collects what the learner does. This file turns
 //! that into actions, and decides which move is previewed and where the focus goes.
 //!
-//! A preview moves nothing: each inbox keeps one place free for the messages that a move would send, and with a mouse the line
-//! below the cards has a fixed height. A move's own control previews nothing until the pointer or the focus leaves, or the next
-//! move's effect would hide this one's result.
+//! A preview does not change the layout. Each inbox reserves a slot for the messages that a move would send, and with a mouse the
+//! line below the cards has a fixed height. After a move, its control shows no preview until the pointer or the focus leaves it,
+//! because that would hide the move's result.
 
 mod card;
 mod footer;

@@ -1,8 +1,8 @@
 //! A learner's progress in lessons: which are finished, where each reopens, and the scores of exercises and reviews.
 //!
-//! A lesson's done steps only accumulate, and it is finished when they cover the lesson. Its bookmark holds what later work
-//! replaces: the learner's place, unfinished answers, and those scores. Acting in a lesson moves the bookmark, but opening a link
-//! does not.
+//! Completed steps are never removed, and a lesson is finished when all its steps are complete. Its bookmark holds the data that
+//! later work overwrites: the learner's position, unfinished answers and scores. Working in a lesson updates the bookmark, but
+//! opening a link does not.
 
 use actions::{Action, LessonAction, WindowLayoutMode};
 use lessons::{Lesson, LessonHandle, StepPhase};

@@ -1,7 +1,8 @@
 //! Takes a lesson's step, which a link has just opened at its start, to where the link's sender was.
 //!
-//! A step that was done is skipped, so it earns no progress. The address bar leaves that out, so a reload starts the step again.
-//! If the sender was past a question but not yet done, the link stays at the question.
+//! If the sender had completed the step, it is skipped, and does not count towards the receiver's progress. The address bar does
+//! not record this, so a reload restarts the step. If the sender had answered a question but not completed the step, the link
+//! opens at the question.
 
 use actions::LessonAction;
 use lessons::StepPhase;

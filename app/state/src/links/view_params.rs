@@ -1,7 +1,6 @@
 //! Reads the [`View`] from the window for a link, and shows the view that a link describes.
 //!
-//! A story needs the run's future, so a link from one of its steps says how far to simulate (`played=`) before returning to the
-//! moment.
+//! A story depends on events after the moment shown, so a link to one of its steps also says how far to simulate (`played=`).
 
 use actions::{
     Answer, CHARTS_TAB_ID, ExtraPictureId, MESSAGES_TAB_ID, PictureId, Selection, SidePanelTab,

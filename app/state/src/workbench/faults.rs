@@ -1,6 +1,6 @@
 //! Maps a fault's key or button and the selection to a command. The same button injects a fault and heals it.
 //!
-//! The menus of the selection's card are drawn from `actions::fault_controls`.
+//! `actions::fault_controls` defines the entries in the menus of the selection's card.
 
 use std::sync::Arc;
 

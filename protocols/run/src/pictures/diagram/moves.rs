@@ -1,8 +1,8 @@
 //! What move mode adds to a diagram: notes on timers and roles, bars for roles, and the forecast of a move.
 //!
-//! The diagram agrees with the board. Each message in an inbox has its own arrow, however routine, each move has its own column,
-//! and undoing a move takes it out. Commands are drawn only by their effects. `forecast` turns a preview into ghosts, for which
-//! the layout always keeps a strip free.
+//! The diagram matches the board. Every message in an inbox has its own arrow, even a routine one, and every move has its own
+//! column, which undo removes. Only the effects of commands are drawn. `forecast` draws a preview faintly, in a strip that the
+//! layout always reserves.
 
 use std::ops::Range;
 

@@ -6,10 +6,11 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Situation {
     /// The cluster relies on a lagging node while it catches up, or just afterwards, and then loses its leader. In each round,
-    /// a follower or its acknowledgements lag, the leader commits with that follower alone and crashes, and the clients read.
+    /// the drill delays a follower or its acknowledgements. The leader commits with only that follower, and crashes. Then the
+    /// clients read.
     CatchUp,
-    /// Messages arrive, or arrive again, long after they were sent. Copies of some requests' messages are kept while the cluster
-    /// moves on, and arrive during a later outage.
+    /// Messages arrive, or arrive again, long after they were sent. The drill holds back copies of the messages of some
+    /// requests, and delivers them during a later outage.
     OldMessage,
     /// Admin requests overlap other requests, and a fault interrupts them. Nodes crash part of the way through some requests, and
     /// admin requests follow before the cluster has cleaned up.
