@@ -4,6 +4,7 @@ use std::io::{self, BufRead, BufReader};
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
+use std::rc::Rc;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::{env, fs};
 
@@ -145,7 +146,7 @@ pub(super) struct Class {
 }
 
 impl Class {
-    pub fn start(env: &TestEnvironment<'_>, assignment: &str) -> Result<Self> {
+    pub fn start(env: &TestEnvironment<'_>, assignment: &str) -> Result<Rc<Self>> {
         let program = build_desktop_executable(env.workspace_root())?;
         let folder = workspace::temporary_folder("class")?;
         let (homework, collected) = (folder.path().join(HOMEWORK_FILE), folder.path().join(COLLECTED_FOLDER));
@@ -160,7 +161,7 @@ impl Class {
         output.as_mut().map_or(Ok(0), |output| output.read_line(&mut url)).map_err(failed)?;
         let url = url.trim().replace("127.0.0.1", "class.test");
         ensure(url.starts_with("http://class.test:"), || format!("serve says {url:?}"))?;
-        Ok(Self { url, program, _server: server, _output: output, folder })
+        Ok(env.retain_server_until_teardown(Self { url, program, _server: server, _output: output, folder }))
     }
 
     /// What `potholes grade --json` says about each submission.

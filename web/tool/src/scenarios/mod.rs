@@ -32,6 +32,7 @@ mod sub_path;
 mod window;
 mod workers;
 
+use std::any::Any;
 use std::path::Path;
 use std::rc::Rc;
 use std::time::Instant;
@@ -104,7 +105,7 @@ pub struct TestEnvironment<'a> {
     browser: TestBrowser<'a>,
     server: RefCell<Option<Server>>,
     /// The servers that the scenario started itself.
-    extra_servers: RefCell<Vec<Rc<Server>>>,
+    extra_servers: RefCell<Vec<Rc<dyn Any>>>,
     workspace: &'a Workspace,
     app_url: String,
     port: u16,
@@ -223,9 +224,9 @@ impl<'a> TestEnvironment<'a> {
 
     /// Keeps a scenario's own server running until the pages' errors have been collected. A page may fetch its icon at any
     /// time, and logs an error if the server has gone.
-    pub fn retain_server_until_teardown(&self, server: Server) -> Rc<Server> {
+    pub fn retain_server_until_teardown<S: Any>(&self, server: S) -> Rc<S> {
         let server = Rc::new(server);
-        self.extra_servers.borrow_mut().push(Rc::clone(&server));
+        self.extra_servers.borrow_mut().push(Rc::<S>::clone(&server));
         server
     }
 
