@@ -256,7 +256,7 @@ fn four_plots_while_time_moves(bencher: Bencher<'_, '_>, moves: bool) {
 /// A nine-node run, simulated for 30 s.
 fn a_run() -> Playback {
     let mut run = Run::new(catalog::LABS[0]);
-    for set in ["nodes=9", "clients=4", "think=100ms"] {
+    for set in ["nodes=9", "clients=4", "think_time=100ms"] {
         // These are all parameters of the lab. An unknown one would be ignored.
         let _ = run.parameters.assign(set);
     }
@@ -266,7 +266,7 @@ fn a_run() -> Playback {
 }
 
 /// Settings under which clients send requests as often as they can.
-const BUSY: &[&str] = &["clients=9", "think=20ms"];
+const BUSY: &[&str] = &["clients=9", "think_time=20ms"];
 
 /// The app showing a nine-node run with these settings and commands at time `at`, without the first-visit introduction.
 fn window_at(settings: &[&str], commands: &[&str], end: Time, at: Time) -> App {

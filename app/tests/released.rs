@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use run::Run;
 use serde_json::Value;
+use sim::names::{DisplayNames, NameKind};
 use state::State;
 use state::storage::saved_state::SavedState;
 
@@ -18,13 +19,13 @@ const RELEASES: [&str; 7] = ["b088c50", "81bbf7f", "15d1688", "8cd27e8", "a61b44
 /// The verdicts that a release got wrong, each as its run file and the ID of the guarantee.
 const CORRECTED: &[(&str, &str)] = &[
     // A workflow was dead-lettered before its email was sent.
-    ("81bbf7f/jobs-a.run", "mailed at least once"),
+    ("81bbf7f/jobs-a.run", "at-least-once-email"),
     // These were said to hold, although they are not checked under the run's settings or while its faults last.
-    ("81bbf7f/functions-a.run", "good orders are not set aside"),
+    ("81bbf7f/functions-a.run", "no-valid-dead-letters"),
     ("b088c50/01-raft.run", "progress"),
     ("b088c50/03-raft.run", "progress"),
-    ("b088c50/05-dynamo.run", "a read covers all acknowledged before it"),
-    ("b088c50/05-dynamo.run", "a read covers all that was read before it"),
+    ("b088c50/05-dynamo.run", "fresh-reads"),
+    ("b088c50/05-dynamo.run", "monotonic-quorum-reads"),
 ];
 
 /// A release's folder may leave out a file that has not changed, so this falls back to the releases before it.
@@ -69,6 +70,46 @@ fn potholes_json(args: &[&str]) -> (Value, String) {
 fn assert_succeeds(args: &[&str]) {
     let said = potholes(args);
     assert_eq!(said.code, 0, "{args:?}: {}{}", said.out, said.err);
+}
+
+fn names_of(lab: &Value) -> DisplayNames {
+    DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES
+        .of_lab(catalog::lab(lab.as_str().unwrap()).map_or("yours", |lab| lab.names().lab()))
+}
+
+/// Reads a run's report of schema 1, and follows the changelog's steps for upgrading it.
+fn read_upgraded_report(file: &Path) -> Value {
+    let mut report = read_json(file);
+    let names = names_of(&report["lab"]);
+
+    if let Some(at_end) = report.get_mut("at_end").and_then(Value::as_object_mut)
+        && let Some(responses) = at_end.remove("told")
+    {
+        at_end.insert("last_responses".to_owned(), responses);
+    }
+    for (pointer, kind) in [
+        ("/measures", NameKind::Measure),
+        ("/titles/measures", NameKind::Measure),
+        ("/titles/guarantees", NameKind::Guarantee),
+    ] {
+        if let Some(Value::Object(map)) = report.pointer_mut(pointer) {
+            *map = map
+                .iter()
+                .map(|(id, value)| (names.current_id(kind, id).to_owned(), value.clone()))
+                .collect();
+        }
+    }
+    for (list, key) in [("claims", "guarantee"), ("invariants", "name")] {
+        for entry in report.get_mut(list).and_then(Value::as_array_mut).into_iter().flatten() {
+            entry[key] = names.current_id(NameKind::Guarantee, entry[key].as_str().unwrap()).into();
+        }
+    }
+    report
+}
+
+/// What identifies a run across releases, whose trace hashes differ.
+fn course_of(report: &Value) -> [&Value; 2] {
+    [&report["events"], &report["virtual_ns"]]
 }
 
 /// Whether the lab still has the revision that it had in the release. Only then must its runs be identical.
@@ -131,7 +172,7 @@ fn run_files_and_links_keep_their_verdicts_and_keys() {
     let mut changed = BTreeSet::new();
     for release in RELEASES {
         for file in files(release, "", "", ".run") {
-            let old = read_json(&file.with_extension("json"));
+            let old = read_upgraded_report(&file.with_extension("json"));
             let link = format!("#{}", old["link"].as_str().unwrap().trim_start_matches('#'));
             let from_file = Run::parse(&read(&file), catalog::labs()).unwrap();
             let from_link = Run::from_link(&link, catalog::labs()).unwrap();
@@ -144,7 +185,8 @@ fn run_files_and_links_keep_their_verdicts_and_keys() {
                 let (new, warnings) = potholes_json(&["replay", source]);
                 assert_eq!((&new["lab"], &new["seed"]), (&old["lab"], &old["seed"]), "{source}");
                 if is_unchanged(release, old["lab"].as_str().unwrap()) {
-                    assert_eq!(new["trace_hash"], old["trace_hash"], "{source}");
+                    assert_eq!(course_of(&new), course_of(&old), "{source}");
+                    assert_eq!(warnings, "", "{source} has a notice");
                 } else {
                     assert!(warnings.contains("revision"), "{source} has no notice");
                     if testkit::is_deep_test_run() {
@@ -161,9 +203,10 @@ fn run_files_and_links_keep_their_verdicts_and_keys() {
 }
 
 #[test]
-fn labs_keep_every_name() {
+fn labs_understand_every_name() {
     let names = |list: &Value| -> BTreeSet<String> {
-        let name = |item: &Value| item.get("id").or(item.get("name")).unwrap_or(item).to_string();
+        let name =
+            |item: &Value| item.get("id").or(item.get("name")).unwrap_or(item).as_str().unwrap().to_owned();
         list.as_array().into_iter().flatten().map(name).collect()
     };
     // Describing a lab simulates it, so each lab is described once.
@@ -175,14 +218,26 @@ fn labs_keep_every_name() {
             let new: &Value =
                 descriptions.entry(id.to_owned()).or_insert_with(|| potholes_json(&["lab", id]).0);
             assert_eq!(missing_keys(&old, new, ""), [""; 0], "{release}: {id}");
-            let mut lists = vec!["parameters", "potholes", "guarantees", "measures"];
+            let mut lists = vec![
+                ("parameters", NameKind::Setting),
+                ("potholes", NameKind::Setting),
+                ("guarantees", NameKind::Guarantee),
+                ("measures", NameKind::Measure),
+            ];
             // The names that goals use were first published together with the list of facts.
             if old.get("facts").is_some() {
-                lists.extend(["verbs", "invariants", "facts", "fields", "messages"]);
+                lists.extend([
+                    ("verbs", NameKind::LabCommand),
+                    ("invariants", NameKind::Guarantee),
+                    ("facts", NameKind::Fact),
+                    ("fields", NameKind::Field),
+                    ("messages", NameKind::Message),
+                ]);
             }
-            for list in lists {
-                let (old, new) = (names(&old[list]), names(&new[list]));
-                let lost: Vec<_> = old.difference(&new).collect();
+            for (list, kind) in lists {
+                let current = names(&new[list]);
+                let mut lost = names(&old[list]);
+                lost.retain(|name| !current.contains(names_of(&old["id"]).current_id(kind, name)));
                 assert!(lost.is_empty(), "{release}: {id} lost {list} {lost:?}");
             }
         }
@@ -256,12 +311,12 @@ fn a_solved_stage_folder_keeps_its_marks() {
 
 #[test]
 fn a_run_of_a_program_of_several_files_keeps_its_verdicts_and_keys() {
-    let old = read_json(&path("c4d5c14", "stage-1-run.json"));
+    let old = read_upgraded_report(&path("c4d5c14", "stage-1-run.json"));
     let file = path("c4d5c14", "stage-1-run.potholes");
     let link = format!("#{}", old["link"].as_str().unwrap().trim_start_matches('#'));
     for source in [file.to_str().unwrap(), &link] {
         let (new, warnings) = potholes_json(&["replay", source]);
-        assert!(new["trace_hash"] == old["trace_hash"] || warnings.contains("revision"), "{source}");
+        assert!(course_of(&new) == course_of(&old) || warnings.contains("revision"), "{source}");
         assert_eq!(changed_verdicts(&old, &new), [""; 0], "{source}");
         assert_eq!(missing_keys(&old, &new, ""), [""; 0], "{source}");
     }

@@ -99,7 +99,7 @@ fn the_diagram_of_a_programs_failure_shows_every_mark() {
 fn the_marks_of_a_run_with_random_faults_are_events_of_that_run() {
     let runs = (11..=testkit::pick_by_test_depth(12, 30)).map(|seed| {
         let mut run = run::Run::new(catalog::lab("chain").unwrap());
-        run.parameters.assign("ok_from_head=on").unwrap();
+        run.parameters.assign("ack_before_replication=on").unwrap();
         run.seed = seed;
         run.chaos = sim::command::chaos::ChaosLevel::Medium;
         run.end = sim::Time::millis(3_000);
@@ -132,10 +132,11 @@ fn a_story_that_is_not_about_messages_has_no_scene() {
 fn a_result_of_break_has_a_story_that_replay_exports() {
     let folder = Folder::new();
     let file = folder.file("found.txt");
-    let words = ["break", "chain", "--set", "ok_from_head=on", "--for", "2s", "--json", "--save", &file];
+    let words =
+        ["break", "chain", "--set", "ack_before_replication=on", "--for", "2s", "--json", "--save", &file];
     let found: Value = serde_json::from_str(&say_if(&words, false).out).unwrap();
     let story = &found["found"]["story"];
-    assert_eq!(story["fix"]["set"], "ok_from_head=off");
+    assert_eq!(story["fix"]["set"], "ack_before_replication=off");
     assert_replay_exports(story, &file);
 }
 

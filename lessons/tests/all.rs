@@ -13,7 +13,6 @@ mod project_programs;
 mod repairs;
 
 mod aimed_search;
-mod aliases;
 mod assignments;
 mod blame;
 mod board;
@@ -24,6 +23,7 @@ mod copying;
 mod departures;
 mod dodging;
 mod exercises;
+mod former_names;
 mod fuzz;
 mod history_editor;
 mod lessons;

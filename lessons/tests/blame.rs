@@ -16,7 +16,7 @@ for: 2s
 TASK
 ---
 ```lab
-set: nodes=1 clients=1 think=100ms
+set: nodes=1 clients=1 think_time=100ms
 request: ping | {who} pings | The node answers.
 safety: pong | Pong | Wrong response | Every response says pong.
 ```
@@ -100,8 +100,8 @@ fn a_malformed_response_that_stops_the_checker_does_not_pass() {
 fn nothing_holds_after_the_checker_has_raised() {
     // The second is raised after the run's last event.
     for checker in ["op.sucess", "pass\n    def tick(self):\n        assert now() < 1500"] {
-        let text =
-            ping(TASKS[0], "return None if last else 'ping'", checker).replace("think=100ms", "load=off");
+        let text = ping(TASKS[0], "return None if last else 'ping'", checker)
+            .replace("think_time=100ms", "load=off");
         let (_, mut run) = with_program(&text, &node("reply(r)"));
         run.commands.push(run::format::text_format::parse_timed_command("10ms ping c1").unwrap());
 
@@ -179,7 +179,7 @@ fn an_error_in_a_supplied_file_is_the_teachers_unless_its_caller_may_have_caused
 fn a_pinned_request_neither_breaks_liveness_nor_keeps_it_during_a_fault() {
     let passes = |goal: &str, commands: &[&str]| {
         let text = format!(
-            "---\ntitle: T\nlab: raft nodes=3 load=off give_up=10s\nfor: 12s\nat: 10ms fire n1 election\n{goal}\n---\n"
+            "---\ntitle: T\nlab: raft nodes=3 load=off client_deadline=10s\nfor: 12s\nat: 10ms fire n1 election\n{goal}\n---\n"
         );
         let assignment = Assignment::parse("x.md", &text).unwrap();
         let mut run = assignment.given.as_ref().unwrap().run.clone();

@@ -48,7 +48,7 @@ fn a_mistake_in_a_board_s_line_is_named() {
         // Without a goal, the check does not also ask whether the board offers the solution.
         let text = lesson.replace("goal: Elect n1.", "waiting: a leader").replace(from, to);
         let text = if to == "first: wait 1ms" {
-            text.replace("; deliver n1->n2 RequestVote; deliver n2->n1", "")
+            text.replace("; deliver n1->n2 request-vote; deliver n2->n1", "")
         } else {
             text
         };

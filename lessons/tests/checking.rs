@@ -117,7 +117,7 @@ fn a_long_wait_lasts_its_full_time_or_is_an_error() {
 #[test]
 fn an_action_that_cannot_do_what_it_says_is_an_error() {
     let found = |actions: &str| report(RAFT, "", &format!("first: wait 1ms; {actions}\n{QUESTION}"));
-    assert_one(&found("drop next 1 n1->n2 apend").problems, 5, "did you mean “append”");
+    assert_one(&found("drop next 1 n1->n2 apend-entries").problems, 5, "did you mean “append-entries”");
     assert_one(&found("moves on; wait 45s").problems, 5, "time stands still");
     assert_clean(&found("moves on; moves off; drop next 1 n1->n2 AppendEntries; wait 1s"));
 }

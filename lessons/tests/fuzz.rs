@@ -22,7 +22,7 @@ const CONDITIONS: &[&str] = &[
     "entry(n1, 4) = milk and in_log(*, tea) and committed(n1, tea)",
     "param(nodes) = 3 and holds(linearizable) and not broken(progress)",
     "sent(n1, n3, append) < received(*, *) or lost(n1, n3)",
-    "did(cut) and did(crash, n1) and now > 9223372036854775807",
+    "did(partition) and did(crash, n1) and now > 9223372036854775807",
     "up(n1 n2) and down(n1) or paused(n1) and reaches(n1) = 2 and cut(n1, n2)",
     "answered_by(n1, c1, tea) and role(n1) = leader and version(n1) > 0",
 ];

@@ -67,7 +67,9 @@ fn chosen_or(default: Vec<&'static Lesson>) -> Vec<&'static Lesson> {
 /// Checks the lessons on all cores, and fails with every problem found.
 fn assert_no_problems(lessons: &[&'static Lesson], problems: impl Fn(&'static Lesson) -> Vec<String> + Sync) {
     let mut wrong = Vec::new();
-    let check_one = |index| problems(lessons[usize::try_from(index).unwrap()]);
+    // Our own lessons must not depend on the table of former names.
+    let check_one =
+        |index| sim::names::refusing_former_names(|| problems(lessons[usize::try_from(index).unwrap()]));
     run_seeds_in_parallel(lessons.len() as u64, check_one, |found| {
         wrong.extend(found);
         false

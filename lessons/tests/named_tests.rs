@@ -241,7 +241,7 @@ fn grading_takes_only_the_students_own_files() {
         assert_eq!(store.with_supplied_files(&ProgramSource::new(text)), Ok(solution.clone()));
     }
     let mut run = given.with_seed(9);
-    run.parameters.assign("think=10s").unwrap();
+    run.parameters.assign("think_time=10s").unwrap();
     run.parameters.set_code(Some(ProgramSource::new(&tampered)));
     assert_eq!(store.score(&run, RunPosition::START, &finish).run_credit, 1.0);
     run.parameters.set_code(None);
@@ -389,7 +389,7 @@ test: appends | 1 | An append is applied once.
   require: successes(*, append) >= 3 | Appends succeed
 ---
 ```lab
-set: nodes=1 clients=1 think=50ms
+set: nodes=1 clients=1 think_time=50ms
 history: lists
 safety: linearizable
 ```

@@ -38,7 +38,7 @@ fn score(stage: &Stage, source: ProgramSource) -> Score {
 fn is_broken(result: &TestResult) -> bool {
     match result.failure().map(|failure| &failure.reason) {
         Some(FailureReason::InvalidProgram { .. }) => true,
-        Some(FailureReason::Violation { guarantee, .. }) => guarantee == "no mistake",
+        Some(FailureReason::Violation { guarantee, .. }) => guarantee == "no-program-errors",
         _ => false,
     }
 }

@@ -2,7 +2,6 @@
 
 use crate::run_helpers::{build_run_setup, parameters_with_overrides, run_to_end};
 use sim::command::chaos::ChaosLevel;
-use sim::names::NameKind;
 use sim::whiteboard::{ItemStyle, TraceSoFar, Violation};
 use sim::{EventId, Lab, Time};
 
@@ -11,8 +10,7 @@ pub fn assert_notes(lab: &dyn Lab, conflicts: &[&[&'static str]]) {
     assert_eq!(lab.setting_warnings(&parameters_with_overrides(lab, &[])), [""; 0]);
     for set in conflicts {
         let notes = lab.setting_warnings(&parameters_with_overrides(lab, set));
-        let shown =
-            |one: &&'static str| lab.names().alias_or_id(NameKind::Setting, one.split('=').next().unwrap());
+        let shown = |one: &&'static str| one.split('=').next().unwrap();
         let names_all = |note: &String| set.iter().map(shown).all(|name| note.contains(name));
         assert!(notes.iter().any(names_all), "{set:?}: {notes:?}");
     }

@@ -7,7 +7,7 @@ use testkit::pick_by_test_depth;
 
 /// The leader, n1, alters what clients wrote. It then crashes, and the clients read.
 const BYZANTINE_LEADER_COMMANDS: &[&str] = &[
-    "2s lie n1 equivocate",
+    "2s byzantine n1 equivocate",
     "2.5s put c1 list=milk",
     "2.5s put c2 list=tea",
     "4s crash n1",
@@ -59,7 +59,7 @@ fn two_byzantine_nodes_of_four_are_outside_the_fault_model_of_pbft() {
     run.parameters.assign("clients=4").unwrap();
     run.parameters.assign("signatures=tags").unwrap();
     run.end = Time::millis(pick_by_test_depth(4_000, 20_000));
-    run.commands = ["1s lie n1 equivocate", "1s lie n2 swap to n3"]
+    run.commands = ["1s byzantine n1 equivocate", "1s byzantine n2 swap to n3"]
         .iter()
         .map(|text| sim::command::parse_timed_command(text).unwrap())
         .collect();
@@ -83,7 +83,7 @@ fn a_quantum_computer_is_outside_the_fault_model_of_ed25519() {
     let commands = [
         "500ms put c1 list=rice",
         "700ms put c2 list=oats",
-        "1s lie n4 quantum",
+        "1s byzantine n4 quantum",
         "1.1s put c1 list=milk",
         "1.1s put c2 list=tea",
     ];

@@ -26,12 +26,12 @@ struct PlantedBug {
 const PLANTED_BUGS: [PlantedBug; 10] = [
     PlantedBug {
         lab: "raft",
-        pothole: "read_without_asking=on",
+        pothole: "unconfirmed_reads=on",
         violated_guarantee: "linearizable",
         seed: 1,
         setting_assignments: &["load=off", "nodes=3"],
         // The read arrives before n3 notices that it has lost its majority.
-        handwritten_commands: &["1s cut n3", "1.4s put c1 list=tea", "1.55s get c2 list to n3"],
+        handwritten_commands: &["1s partition n3", "1.4s put c1 list=tea", "1.55s get c2 list to n3"],
     },
     PlantedBug {
         lab: "raft",
@@ -39,12 +39,12 @@ const PLANTED_BUGS: [PlantedBug; 10] = [
         violated_guarantee: "linearizable",
         seed: 1,
         setting_assignments: &["load=off", "nodes=3"],
-        handwritten_commands: &["1s cut n3", "1.1s put c1 list=tea to n3", "4s get c2 list"],
+        handwritten_commands: &["1s partition n3", "1.1s put c1 list=tea to n3", "4s get c2 list"],
     },
     PlantedBug {
         lab: "raft",
         pothole: "ack_before_fsync=on",
-        violated_guarantee: "an acknowledged write survives",
+        violated_guarantee: "durability",
         seed: 1,
         setting_assignments: &["load=off", "nodes=1"],
         handwritten_commands: &["1s disk n1 fail", "2s put c1 list=tea", "3s restart n1"],
@@ -52,15 +52,15 @@ const PLANTED_BUGS: [PlantedBug; 10] = [
     PlantedBug {
         lab: "raft",
         pothole: "vote_not_persisted=on",
-        violated_guarantee: "at most one vote a term",
+        violated_guarantee: "one-vote-per-term",
         seed: 3,
         setting_assignments: &["load=off", "nodes=2"],
         handwritten_commands: &["2s crash n1", "2s crash n2", "2.1s heal"],
     },
     PlantedBug {
         lab: "dynamo",
-        pothole: "newest_wins=on",
-        violated_guarantee: "an acknowledged write survives",
+        pothole: "last_write_wins=on",
+        violated_guarantee: "durability",
         seed: 4,
         setting_assignments: &["load=off"],
         handwritten_commands: &["50ms put c1 list=milk to n1", "50ms put c2 list=tea to n2"],
@@ -68,10 +68,14 @@ const PLANTED_BUGS: [PlantedBug; 10] = [
     PlantedBug {
         lab: "pbft",
         pothole: "weak_quorums=on",
-        violated_guarantee: "no two requests prepare under one number of one view",
+        violated_guarantee: "unique-prepare",
         seed: 28,
         setting_assignments: &["load=off", "clients=2"],
-        handwritten_commands: &["200ms lie n1 equivocate", "300ms put c1 list=salt", "300ms put c2 list=tea"],
+        handwritten_commands: &[
+            "200ms byzantine n1 equivocate",
+            "300ms put c1 list=salt",
+            "300ms put c2 list=tea",
+        ],
     },
     PlantedBug {
         lab: "2pc",
@@ -84,13 +88,13 @@ const PLANTED_BUGS: [PlantedBug; 10] = [
             "shards=2",
             "accounts=2",
             "clients=2",
-            "give_up=1s",
+            "client_deadline=1s",
         ],
         handwritten_commands: &["50ms drop next 1 n1→n4 commit", "60ms transfer c1 rent→food 20"],
     },
     PlantedBug {
         lab: "saga",
-        pothole: "no_keys=on",
+        pothole: "no_idempotency_keys=on",
         violated_guarantee: "conservation",
         seed: 5,
         setting_assignments: &["load=off", "shards=3", "clients=1"],
@@ -111,7 +115,7 @@ const PLANTED_BUGS: [PlantedBug; 10] = [
     PlantedBug {
         lab: "sharding",
         pothole: "handover_before_fsync=on",
-        violated_guarantee: "one server a shard",
+        violated_guarantee: "single-owner",
         seed: 2,
         setting_assignments: &["load=off", "servers=3", "shards=6", "keys=6", "clients=2"],
         handwritten_commands: &["1s disk n2 full", "2s leave n2", "3s restart n2"],
@@ -176,7 +180,7 @@ fn shrinking_preserves_the_cause() {
     let mut shrink = Shrinker::new(&found, broken);
     while !shrink.advance_by_attempts(100) {}
     assert!(of_the_mistake(shrink.violation()), "{:?}", shrink.violation().blame);
-    assert!(shrink.smallest_run().parameters.get_switch("read_without_asking"));
+    assert!(shrink.smallest_run().parameters.get_switch("unconfirmed_reads"));
 }
 
 #[test]

@@ -358,7 +358,7 @@
   // Installs `window.potholes`. `run` maps text to text or an object to an object, `locate` returns an object or null, and
   // `state` returns text.
   function offer(program) {
-    const runJson = (request) => labs.installNow() ? program.run_json(request) : JSON.stringify({ schema: 1, error: labs.error().message });
+    const runJson = (request) => labs.installNow() ? program.run_json(request) : JSON.stringify({ schema: 2, error: labs.error().message });
     window.potholes = Object.freeze({
       run(request) {
         if (typeof request === 'string') return runJson(request);

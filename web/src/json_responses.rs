@@ -1,4 +1,4 @@
-//! The JSON responses of `window.potholes`. Each is one document with `"schema": 1`, including errors.
+//! The JSON responses of `window.potholes`. Each is one document with `"schema": 2`, including errors.
 //!
 //! Nothing here panics on input from a page or a teacher's script. An invalid request gets an error response.
 
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::accessibility::{AccessibleNodes, CssRect};
 
 /// The version of the JSON format in which the page's `window.potholes` API responds. Every response carries it as `"schema"`.
-pub const JSON_SCHEMA_VERSION: u32 = 1;
+pub const JSON_SCHEMA_VERSION: u32 = 2;
 
 /// An error response: `{"schema":1,"error":message}`.
 pub fn error_json(message: &str) -> String {
@@ -63,7 +63,7 @@ mod tests {
     #[test]
     fn an_error_is_one_document_whatever_it_quotes() {
         let answer: Value = serde_json::from_str(&error_json("no lab \"a\\\n\"")).unwrap();
-        assert_eq!(answer, json!({ "schema": 1, "error": "no lab \"a\\\n\"" }));
+        assert_eq!(answer, json!({ "schema": 2, "error": "no lab \"a\\\n\"" }));
     }
 
     #[test]

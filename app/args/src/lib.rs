@@ -90,9 +90,7 @@ You can select a node by its role (`crash @leader`, `crash @leader in east`,
 `crash @g1.leader`), or all the nodes at a site by the site's name
 (`partition east | west`).
 
-Command names from earlier versions still work, such as `cut` for `partition`,
-`mend` for `reconnect`, `lie` for `byzantine`, `bend` for `tamper` and `redraw`
-for `reseed`.";
+Names from earlier versions still work. `potholes former-names` lists them.";
 
 /// The help text that lists the history formats, data models and guarantees that `potholes check` supports.
 const HISTORY_FORMATS_HELP: &str = "\
@@ -162,6 +160,14 @@ pub enum CliCommand {
     Lab {
         /// The lab's ID, as listed by `potholes labs`.
         id: String,
+        /// Print the result as JSON.
+        #[arg(long)]
+        json: bool,
+    },
+    /// List the names that earlier versions used, each with its replacement.
+    FormerNames {
+        /// List only the names of the lab with this ID, and those that all labs have.
+        lab: Option<String>,
         /// Print the result as JSON.
         #[arg(long)]
         json: bool,

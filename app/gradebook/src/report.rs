@@ -52,7 +52,7 @@ fn print_grade(
     let marks =
         graded.result.as_ref().map(|marked| test_marks::test_marks(marked, total)).unwrap_or_default();
     if job.args.json {
-        let mut document = json!({ "schema": 1, "name": name, "from": graded.source, "done": false });
+        let mut document = json!({ "schema": run::report::JSON_SCHEMA_VERSION, "name": name, "from": graded.source, "done": false });
         document["generator"] = GENERATOR_VERSION.into();
         match &graded.result {
             Ok(marked @ Marked { title, .. }) => {

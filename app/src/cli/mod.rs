@@ -80,7 +80,10 @@ fn run_process() -> ExitCode {
         window: &desktop::open_native_window,
         interrupted: &interrupt_flag,
     };
-    ExitCode::from(run_with_environment(std::env::args_os(), &mut environment))
+    let mut run = || run_with_environment(std::env::args_os(), &mut environment);
+    let refuses_former_names =
+        std::env::var_os("POTHOLES_FORMER_NAMES").is_some_and(|value| value == "refuse");
+    ExitCode::from(if refuses_former_names { sim::names::refusing_former_names(run) } else { run() })
 }
 
 /// Runs a `potholes` command line in `environment` and returns its exit code. The first of `args` is the program's name.
@@ -131,6 +134,7 @@ fn dispatch_command(command: CliCommand, out: &mut Console<'_>) -> Result<u8, Cl
     match command {
         CliCommand::Labs { json } => runs::labs::list_labs(json, out),
         CliCommand::Lab { id, json } => runs::labs::describe_lab(&id, json, out),
+        CliCommand::FormerNames { lab, json } => runs::former_names::list(lab.as_deref(), json, out),
         CliCommand::Run { what, to } => runs::run::run_simulation_command(&what, &to, out),
         CliCommand::Sweep(args) => runs::sweep::run_sweep_command(&args, out),
         CliCommand::Break(args) => runs::violation_search::run_violation_search(&args, out),

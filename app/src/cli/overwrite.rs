@@ -77,6 +77,7 @@ fn input_and_output_paths(command: &CliCommand) -> (Vec<&Path>, Vec<&Path>) {
         }
         CliCommand::Labs { .. }
         | CliCommand::Lab { .. }
+        | CliCommand::FormerNames { .. }
         | CliCommand::Debug(_)
         | CliCommand::Figure(_)
         | CliCommand::Check(_)

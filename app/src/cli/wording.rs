@@ -8,7 +8,6 @@ use actions::number_format::format_number;
 use serde_json::Value;
 use sim::Lab;
 use sim::kit::{capitalized, join_as_prose_list, plural_form, pluralize};
-use sim::names::{Name, NameKind};
 
 /// The verdict that the command line prints when every guarantee that is expected to hold does hold.
 pub(super) const NO_VIOLATION_MESSAGE: &str = "No guarantee is violated.";
@@ -23,20 +22,13 @@ pub(super) fn format_inconclusive_verdict(guarantee_titles: &[String]) -> String
     format!("Undecided: the checker could not decide {subject}.")
 }
 
-/// Returns the name that a user passes to `--guarantee` to select the guarantee with this ID. It is the guarantee's alias, or
-/// else its ID, with hyphens in place of spaces.
-pub(super) fn guarantee_cli_name(lab: &dyn Lab, id: &str) -> String {
-    lab.names().alias_or_id(NameKind::Guarantee, id).replace(' ', "-")
-}
-
-/// Adds a guarantee's `title` and `alias` (null if it has none) to a JSON object, whose `sentence` may describe a violation.
+/// Adds a guarantee's `title` and `alias` (always null) to a JSON object, whose `sentence` may describe a violation.
 pub(super) fn add_guarantee_title_to_json(object: &mut Value, lab: &dyn Lab, guarantee_id: &str) {
     let title =
         guarantees::describe_violated(lab, guarantee_id, object["sentence"].as_str().unwrap_or_default())
             .title;
     object["title"] = title.into();
-    object["alias"] =
-        lab.names().get(NameKind::Guarantee, guarantee_id).and_then(Name::user_facing_alias).into();
+    object["alias"] = Value::Null;
 }
 
 /// Formats the number of operations or transactions with each outcome, such as `Operations: 8 succeeded, 1 failed`. `noun` is the

@@ -116,7 +116,6 @@ impl State {
             MenuCommand::Redo => match self.playback.redo() {
                 Some(command_text) => {
                     self.rearm_alerts_after_run_edit();
-                    let command_text = self.lab().names().reformat_with_aliases(&command_text);
                     self.toasts.show_message(format!("Redid “{command_text}”"));
                 }
                 None if self.navigate_run_history(false) => {}
@@ -163,8 +162,7 @@ impl State {
                 self.pause_playback();
                 self.rearm_alerts_after_run_edit();
                 self.rewind_puzzle_after_undo(&commands);
-                let command_text =
-                    last_move.unwrap_or_else(|| self.lab().names().reformat_with_aliases(&command_text));
+                let command_text = last_move.unwrap_or(command_text);
                 self.toasts.replace_messages(format!(
                     "Undid “{command_text}”. The previous run is still available as a branch"
                 ));

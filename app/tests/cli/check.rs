@@ -31,7 +31,7 @@ fn a_link_is_checked_against_its_labs_bounds() {
     assert_ne!(judged(&[], "convergent"), EXIT_VIOLATION, "a copy may lag for a moment after the last write");
     assert_eq!(judged(&[], "bounded-staleness"), EXIT_OK);
     assert_eq!(
-        judged(&["--set", "silence_is_fresh=on", "--at", "2s cut n3 | n1"], "bounded-staleness"),
+        judged(&["--set", "silence_is_fresh=on", "--at", "2s partition n3 | n1"], "bounded-staleness"),
         EXIT_VIOLATION
     );
 }

@@ -67,7 +67,7 @@ fn a_request_of_another_workload_is_refused() {
 #[test]
 fn a_pothole_that_changes_the_design_is_refused_in_mid_run() {
     for (lab, pothole) in
-        [("sharding", "modulo_placement"), ("pbft", "weak_reads"), ("blocks", "sign_too_soon")]
+        [("sharding", "modulo_placement"), ("pbft", "weak_reads"), ("blocks", "sign_before_fsync")]
     {
         for (time, refusals) in [("0s", 0), ("1s", 1)] {
             let (_, report) = run(&format!("{lab} --for 2s"), &[&format!("{time} set {pothole}=on")]);

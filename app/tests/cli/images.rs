@@ -90,7 +90,7 @@ fn a_figure_is_listed_made_and_drawn() {
     let made = say(&["figure", "raft", "election-timeout", "--runs", "8", "--json", "-o", &svg]);
     assert_eq!(made.code, EXIT_OK, "{}", made.err);
     let told: Value = serde_json::from_str(&made.out).unwrap();
-    assert_eq!((told["schema"].as_u64(), told["runs"].as_u64()), (Some(1), Some(8)));
+    assert_eq!((told["schema"].as_u64(), told["runs"].as_u64()), (Some(2), Some(8)));
     assert_eq!(told["curves"].as_array().unwrap().len(), 5);
     let value = &told["values"][1];
     assert_eq!((value["what"].as_str(), value["published"].as_f64()), (Some("median"), Some(30.0)));
@@ -168,7 +168,7 @@ fn a_picture_is_the_same_every_time() {
 }
 
 #[test]
-fn curves_are_shown_by_title_and_keep_their_names_in_json() {
+fn a_curve_has_one_name_in_the_table_the_picture_and_json() {
     let folder = Folder::new();
     let svg = folder.file("trips.svg");
     let words = ["figure", "percolator", "trips", "--runs", "1"];
@@ -177,7 +177,7 @@ fn curves_are_shown_by_title_and_keep_their_names_in_json() {
         assert!(text.contains("sequential") && !text.contains("one after the other"), "{text}");
     }
     let json: Value = serde_json::from_str(&say(&[&words[..], &["--json"]].concat()).out).unwrap();
-    assert_eq!(json["curves"][0]["name"], "one after the other");
+    assert_eq!(json["curves"][0]["name"], "sequential");
 }
 
 #[test]

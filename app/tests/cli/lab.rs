@@ -10,7 +10,7 @@ fn lab_listings_have_the_expected_format() {
         for name in ["id", "title", "family", "lesson"] {
             assert!(lab[name].is_string(), "{lab}");
         }
-        assert_eq!(lab["schema"], 1);
+        assert_eq!(lab["schema"], 2);
     }
     // `pages::the_reference_is_up_to_date` compares every lab's text at both depths.
     for lab in labs.as_array().unwrap().iter().take(testkit::pick_by_test_depth(1, usize::MAX)) {
@@ -19,7 +19,7 @@ fn lab_listings_have_the_expected_format() {
         assert!(text.out.contains(lab["title"].as_str().unwrap()));
     }
     let (code, lab) = json(&["lab", "raft", "--json"]);
-    assert_eq!((code, &lab["schema"]), (EXIT_OK, &Value::from(1)));
+    assert_eq!((code, &lab["schema"]), (EXIT_OK, &Value::from(2)));
     for (list, names) in [
         ("parameters", &["id", "type", "default", "range", "unit", "doc"][..]),
         ("potholes", &["id", "set", "title", "breaks"]),
@@ -53,7 +53,7 @@ fn lessons_are_checked() {
     for lesson in &documents {
         assert_eq!(
             (&lesson["schema"], &lesson["holds"], &lesson["wrong"]),
-            (&1.into(), &true.into(), &Value::Array(vec![]))
+            (&2.into(), &true.into(), &Value::Array(vec![]))
         );
     }
     let one = say(&["lesson", "check", "lost-write"]);

@@ -47,14 +47,14 @@ const FOCA: Case = Case {
     package: "foca",
     original: ("0.11.0", &[]),
     fixed: ("0.12.0", &[]),
-    guarantee: "nothing lost",
+    guarantee: "no-lost-values",
 };
 const YRS: Case = Case {
     recording: "yrs-out-of-order",
     package: "yrs",
     original: ("0.18.2", &[]),
     fixed: ("0.18.3", &[]),
-    guarantee: "nothing lost",
+    guarantee: "no-lost-values",
 };
 const CASES: [Case; 5] = [PYSYNCOBJ, SPLIT_VOTE, FLAPPING_LINK, FOCA, YRS];
 

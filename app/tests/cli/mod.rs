@@ -4,13 +4,13 @@
 
 mod adapter;
 mod addresses;
-mod aliases;
 pub(crate) mod authoring;
 mod check;
 mod check_reported;
 mod every_order;
 mod external;
 mod faults;
+mod former_names;
 mod general;
 pub(crate) mod gossip_glomers;
 mod images;
@@ -88,7 +88,7 @@ static FOUND: LazyLock<(String, String)> = LazyLock::new(|| {
     let folder = Folder::new();
     let file = folder.file("small.potholes");
     let search = testkit::pick_by_test_depth(
-        "break chain --set ok_from_head=on --for 1s --guarantee linearizable",
+        "break chain --set ack_before_replication=on --for 1s --guarantee linearizable",
         "break raft --set ack_before_majority=on --for 4s",
     );
     let said = say(&Vec::from_iter(search.split(' ').chain(["--save", file.as_str()])));

@@ -34,7 +34,7 @@ fn maelstrom_command_lines_are_accepted() {
     {
         assert!(!report[name].is_null(), "{name}");
     }
-    assert_eq!((&report["schema"], &report["workload"]), (&Value::from(1), &Value::from("echo")));
+    assert_eq!((&report["schema"], &report["workload"]), (&Value::from(2), &Value::from("echo")));
     let read = |name: &str| std::fs::read_to_string(format!("{store}/{name}")).unwrap();
     assert!(read("history.edn").starts_with("{:index 0, :time "));
     assert!(read("run.jsonl").contains(r#"{"message":"echo_ok","from":"n"#));

@@ -18,7 +18,7 @@ fn each_mistake_gets_one_note_that_names_it() {
         ("log", &["--set", "min_insync=7"], "min_insync"),
         ("chain", &["--set", "wait=none", "--set", "copies=chain"], "wait"),
         ("raft", &["--at", "1s drop next 3 n1->n2 nonsense"], "“nonsense”"),
-        ("raft", &["--at", "1s cut n1 | n1"], "n1 is on more than one side"),
+        ("raft", &["--at", "1s partition n1 | n1"], "n1 is on more than one side"),
         ("raft", &["--at", "1s link n2->n2 loss 50%"], "n2 is both the sender and the receiver"),
     ] {
         let notes = document(lab, options)["notes"].clone();
@@ -59,8 +59,14 @@ fn a_command_that_fails_later_is_in_the_text() {
 
 #[test]
 fn sensible_runs_get_no_note() {
-    let options =
-        ["--at", "1s drop next 3 n1->n2 append", "--at", "1s cut n1 | n2", "--at", "1s put c1 a=b to n5"];
+    let options = [
+        "--at",
+        "1s drop next 3 n1->n2 append",
+        "--at",
+        "1s partition n1 | n2",
+        "--at",
+        "1s put c1 a=b to n5",
+    ];
     assert_eq!(document("raft", &options).get("notes"), None);
     for lab in catalog::LABS {
         assert_eq!(

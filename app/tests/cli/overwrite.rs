@@ -56,5 +56,5 @@ fn any_other_file_may_be_replaced() {
     std::fs::write(&input, ASSIGNMENT).unwrap();
     std::fs::write(&output, "an earlier attempt").unwrap();
     assert_eq!(say_if(&["run", &input, "--save", &output], false).code, EXIT_OK);
-    assert!(std::fs::read_to_string(&output).unwrap().starts_with("potholes 1"));
+    assert!(std::fs::read_to_string(&output).unwrap().starts_with("potholes 2"));
 }

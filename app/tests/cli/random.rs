@@ -72,7 +72,7 @@ const WORDS: &[&str] = &[
     "x.png",
     "x.potholes",
     "1s heal",
-    "1s cut n1 | n2",
+    "1s partition n1 | n2",
     "0s",
     "1s crash n9",
     "n1",
@@ -134,7 +134,7 @@ fn nothing_panics() {
 
 /// Valid command lines to seed the fuzzer, with one argument per line.
 const LINES: &[&str] = &[
-    "run\nraft\n--for\n300ms\n--seed\n7\n--set\nnodes=3\n--at\n100ms cut n1 | n2\n--chaos\nhigh\n--json",
+    "run\nraft\n--for\n300ms\n--seed\n7\n--set\nnodes=3\n--at\n100ms partition n1 | n2\n--chaos\nhigh\n--json",
     "sweep\nraft\n--for\n200ms\n--seeds\n0..2\n--shard\n0/2\n--jobs\n1\n--keep-going",
     "lab\nraft\n--json",
     "replay\n#2AAAA\n--json",

@@ -6,12 +6,12 @@ use super::*;
 fn a_run_has_the_expected_format_and_replays_from_file_and_link() {
     let folder = Folder::new();
     let (file, link) = (folder.file("a.potholes"), folder.file("link"));
-    let at = ["1s cut n1 | n2 n3", "2s+1 heal"];
+    let at = ["1s partition n1 | n2 n3", "2s+1 heal"];
     let words =
         ["run", "raft", "--seed", "7", "--for", "3s", "--set", "nodes=3", "--at", at[0], "--at", at[1]];
     let (code, run) = json(&[&words[..], &["--json", "--save", &file]].concat());
     assert_eq!(code, EXIT_OK);
-    assert_eq!((&run["schema"], &run["lab"], &run["seed"]), (&1.into(), &"raft".into(), &7.into()));
+    assert_eq!((&run["schema"], &run["lab"], &run["seed"]), (&2.into(), &"raft".into(), &7.into()));
     assert!(run["events"].as_u64().unwrap() > 50);
     assert_eq!(run["virtual_ns"], 3_000_000_000u64);
     let hash = run["trace_hash"].as_str().unwrap();
@@ -55,7 +55,7 @@ fn a_run_has_the_expected_format_and_replays_from_file_and_link() {
 #[test]
 fn a_run_says_why_a_guarantee_is_undecided() {
     let twice = ["--at", "1s put c2 offer=milk", "--at", "2s put c2 offer=milk", "--at", "3s get c2 offer"];
-    let run = ["run", "derived", "--for", "4s", "--set", "fresh=session", "--set", "load=off"];
+    let run = ["run", "derived", "--for", "4s", "--set", "freshness=session", "--set", "load=off"];
     let (code, ran) = json(&[&run[..], &twice, &["--json"]].concat());
     let open = ran["claims"].as_array().unwrap().iter().find(|claim| claim["holds"].is_null()).unwrap();
     assert_eq!(code, EXIT_INCONCLUSIVE);
@@ -96,12 +96,12 @@ fn scripts_are_commands_or_whole_runs() {
     let (script, file) = (folder.file("script"), folder.file("run"));
     std::fs::write(
         &script,
-        "# two ways to write it\n\n  1s cut n1 | n2 n3\nat 2s heal\noff at 1.5s crash n2\n",
+        "# two ways to write it\n\n  1s partition n1 | n2 n3\nat 2s heal\noff at 1.5s crash n2\n",
     )
     .unwrap();
     let base = ["run", "raft", "--for", "3s", "--set", "nodes=3", "--json"];
     let (_, by_script) = json(&[&base[..], &["--script", &script, "--save", &file]].concat());
-    let (_, by_hand) = json(&[&base[..], &["--at", "1s cut n1 | n2 n3", "--at", "2s heal"]].concat());
+    let (_, by_hand) = json(&[&base[..], &["--at", "1s partition n1 | n2 n3", "--at", "2s heal"]].concat());
     assert_eq!(by_script["trace_hash"], by_hand["trace_hash"]);
     assert!(std::fs::read_to_string(&file).unwrap().contains("off at 1.5s crash n2"));
 

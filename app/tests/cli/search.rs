@@ -6,8 +6,8 @@ use super::*;
 fn a_violation_is_found_shrunk_and_replayable() {
     let folder = Folder::new();
     let (lab, pothole, length) = testkit::pick_by_test_depth(
-        ("chain", "ok_from_head=on", "1s"),
-        ("raft", "read_without_asking=on", "30s"),
+        ("chain", "ack_before_replication=on", "1s"),
+        ("raft", "unconfirmed_reads=on", "30s"),
     );
     // The budget is long enough that a busy machine cannot cut the search short.
     let words =
@@ -16,7 +16,7 @@ fn a_violation_is_found_shrunk_and_replayable() {
     let (code, found) = json(&[&words[..], &["--json", "--save", &save]].concat());
     assert_eq!(
         (code, &found["schema"], &found["guarantee"]),
-        (EXIT_VIOLATION, &1.into(), &"linearizable".into())
+        (EXIT_VIOLATION, &2.into(), &"linearizable".into())
     );
     let small = &found["found"];
     assert_eq!(small["broken"], "linearizable");

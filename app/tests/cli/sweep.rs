@@ -12,7 +12,7 @@ fn a_sweep_finds_what_is_wrong_and_says_how_to_see_it() {
     let (summary, violations) = documents.split_last().unwrap();
     assert!(!violations.is_empty());
     for violation in violations {
-        assert_eq!(violation["schema"], 1);
+        assert_eq!(violation["schema"], 2);
         assert!(violation["seed"].is_u64());
         assert!(violation["guarantee"].is_string() != violation["invariant"].is_string(), "{violation}");
         let replay = shell(violation["replay"].as_str().unwrap());
@@ -43,7 +43,7 @@ fn a_sweep_finds_what_is_wrong_and_says_how_to_see_it() {
 fn a_sweep_says_the_same_with_any_number_of_threads_and_machines() {
     let sweep = |more: &[&str]| {
         let base = ["sweep", "raft", "--chaos", "high", "--for", "8s", "--keep-going", "--json"];
-        let set = ["--set", "read_without_asking=on"];
+        let set = ["--set", "unconfirmed_reads=on"];
         let said = say(&[&base[..], &set, more].concat());
         let mut documents = lines(&said);
         let mut summary = documents.pop().unwrap();
@@ -65,8 +65,7 @@ fn a_sweep_says_the_same_with_any_number_of_threads_and_machines() {
 #[test]
 fn a_sweep_that_holds_says_what_it_never_reached() {
     let replaced =
-        run::verdict::guarantees::describe_guarantee(catalog::lab("raft").unwrap(), "a leader is replaced")
-            .title;
+        run::verdict::guarantees::describe_guarantee(catalog::lab("raft").unwrap(), "leader-replaced").title;
     let words = ["sweep", "raft", "--seeds", "0..3", "--for", "1s", "--set", "clients=0"];
     let said = say(&[&words[..], &["--json"]].concat());
     assert_eq!(said.code, EXIT_OK);
@@ -75,7 +74,7 @@ fn a_sweep_that_holds_says_what_it_never_reached() {
         "{}",
         said.err
     );
-    assert_eq!(lines(&said)[0]["summary"]["sometimes"]["a leader is replaced"], 0);
+    assert_eq!(lines(&said)[0]["summary"]["sometimes"]["leader-replaced"], 0);
     let text = say(&words);
     assert!(text.out.starts_with("No violations in 3 seeds.\n"), "{}", text.out);
     assert!(text.out.contains(&format!("not reached  {replaced}")) && text.err.is_empty(), "{}", text.out);

@@ -13,8 +13,7 @@ fn a_run_starts_with_its_verdict_and_lists_each_guarantee_once() {
     let text = say(&words).out;
     assert!(text.starts_with("No guarantee is violated.\n"), "{text}");
     // The lab states this guarantee both as a claim and as an invariant.
-    let word =
-        catalog::lab("lock").unwrap().names().alias_or_id(sim::names::NameKind::Guarantee, "a-lease-lasts");
+    let word = "mutual-exclusion";
     assert_eq!(rows(&text, word).len(), 1, "{text}");
     assert!(!text.contains("not reached"), "{text}");
     assert!(say(&[&words[..], &["--coverage"]].concat()).out.contains("not reached"));
@@ -23,7 +22,7 @@ fn a_run_starts_with_its_verdict_and_lists_each_guarantee_once() {
 #[test]
 fn counts_are_whole_numbers() {
     let text = say(&["run", "raft", "--for", "3s"]).out;
-    let word = catalog::lab("raft").unwrap().names().alias_or_id(sim::names::NameKind::Measure, "elections");
+    let word = "elections";
     assert!(rows(&text, "1").iter().any(|row| row.contains(word)), "{text}");
 }
 
@@ -39,10 +38,7 @@ fn a_shrunken_failure_has_a_sentence_beside_each_command() {
     assert!(gives_verdict(text) && !run.commands.is_empty(), "{text}");
     for timed in &run.commands {
         let sentence = sim::kit::capitalized(&names.describe_command(&timed.command));
-        assert!(
-            rows(text, &names.format_with_aliases(&timed.command)).iter().any(|row| row.contains(&sentence)),
-            "{text}"
-        );
+        assert!(rows(text, &timed.command.to_string()).iter().any(|row| row.contains(&sentence)), "{text}");
     }
     assert!(gives_verdict(&say(&["replay", &file]).out));
 }

@@ -78,7 +78,7 @@ fn a_sweep_counts_a_violated_guarantee_once() {
     let said = potholes(words, &[&code, "--json"], 1);
     let lines: Vec<Value> = said.out.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     let [violation, summary] = &lines[..] else { panic!("{}", said.out) };
-    assert_eq!([&violation["guarantee"], &violation["invariant"]], ["no id twice"; 2]);
+    assert_eq!([&violation["guarantee"], &violation["invariant"]], ["unique-ids"; 2]);
     assert_eq!(summary["summary"]["violations"], 1);
     assert!(potholes(words, &[&code], 1).out.contains("\n1 violation in 1 seed"));
 }
@@ -87,7 +87,7 @@ fn a_sweep_counts_a_violated_guarantee_once() {
 fn nodes_without_a_client_are_read() {
     let (words, code) =
         ("--set workload=broadcast --set nodes=5 --for 4s --code", input("nodes-nobody-asks.rhai"));
-    let lost = claim(&run(words, &[&code], 1), "nothing lost").to_string();
+    let lost = claim(&run(words, &[&code], 1), "no-lost-values").to_string();
     assert!(lost.contains("missing from n4") || lost.contains("missing from n5"), "{lost}");
     run(words, &[&code, "--set", "read_all_nodes=off"], 0);
 }
@@ -97,13 +97,13 @@ fn nodes_without_a_client_are_read() {
 #[test]
 fn a_message_storm_is_stopped() {
     let report = run("--set workload=broadcast --for 3s --code", &[&input("storm.rhai")], 1);
-    assert_violated(&report, "no mistake", "message storm");
+    assert_violated(&report, "no-program-errors", "message storm");
 }
 
 #[test]
 fn a_poll_must_not_return_offsets_below_the_requested_one() {
     let report = run("--set workload=kafka --for 4s --code", &[&input("poll-from-zero.rhai")], 1);
-    assert_violated(&report, "answers fit", "but n1 returned offset 0");
+    assert_violated(&report, "valid-responses", "but n1 returned offset 0");
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn a_listed_offset_must_have_been_committed() {
     let code = folder.file("commits.rhai");
     std::fs::write(&code, program.replace("offsets: #{}", "offsets: #{ \"0\": 1000000 }")).unwrap();
     let report = run("--set workload=kafka --for 2s --code", &[&code], 1);
-    assert_violated(&report, "nothing made up", "up to offset 1000000");
+    assert_violated(&report, "no-fabricated-values", "up to offset 1000000");
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn check_reads_the_labs_kafka_history() {
 fn a_counter_can_use_seq_kv() {
     let (words, code) = ("--set workload=g-counter --for 4s --code", input("service.rhai"));
     let report = run(words, &[&code], 0);
-    assert_eq!(claim(&report, "the sum is right")["holds"], true);
+    assert_eq!(claim(&report, "counter-accuracy")["holds"], true);
     assert!(report["measures"]["messages"].as_f64() > Some(1.0), "calls to services count: {report}");
     let said = potholes(&format!("run yours {words}"), &[&code, "--at", "1s add c4 1"], 2);
     assert!(said.err.contains("c4 is the seq-kv service"), "{}", said.err);
@@ -145,7 +145,7 @@ fn a_counter_can_use_seq_kv() {
 #[test]
 fn transactions_are_checked_against_the_chosen_model() {
     let (words, code) =
-        ("--set workload=txn-rw-register --set think=30ms --for 2s", input("txn-available.rhai"));
+        ("--set workload=txn-rw-register --set think_time=30ms --for 2s", input("txn-available.rhai"));
     let options = ["--code", &code, "--at", "0.5s partition n1 | n2 | n3"];
     assert_eq!(claim(&run(words, &options, 1), "strict-serializable")["holds"], false);
     for (model, holds) in [("read-committed", true), ("snapshot-isolation", false)] {
@@ -228,13 +228,13 @@ fn a_program_that_leaves_out_the_hard_part_fails() {
 ";
     let folder = Folder::new();
     for (program, workload, guarantee) in [
-        (everyone_leads, "echo --set nodes=2 --set election_safety=on", "one leader a term"),
-        (refuses_cas, "lin-kv", "requests are served"),
-        (polls_nothing, "kafka --set list_commits=off", "nothing lost"),
+        (everyone_leads, "echo --set nodes=2 --set election_safety=on", "election-safety"),
+        (refuses_cas, "lin-kv", "availability"),
+        (polls_nothing, "kafka --set list_commits=off", "no-lost-values"),
         (
             stores_nothing,
             "txn-rw-register --set consistency=read-committed --set replicate_writes=on",
-            "nothing lost",
+            "no-lost-values",
         ),
     ] {
         let file = folder.file("node.py");

@@ -48,12 +48,13 @@ fn commands(page: &str) -> Vec<String> {
     typed.chain(set_in.map(|rest| format!("potholes {rest}"))).collect()
 }
 
-/// A shell in which `potholes` is the program under test.
+/// A shell in which `potholes` is the program under test. It refuses former names, which the manual must not teach.
 fn shell(line: &str, folder: &Path) -> Command {
     let programs = Path::new(PROGRAM).parent().unwrap();
     let path = std::env::var("PATH").unwrap_or_default();
     let mut shell = Command::new("sh");
     shell.args(["-c", line]).current_dir(folder).env("PATH", format!("{}:{path}", programs.display()));
+    shell.env("POTHOLES_FORMER_NAMES", "refuse");
     for name in ["DISPLAY", "WAYLAND_DISPLAY", "WAYLAND_SOCKET"] {
         shell.env_remove(name);
     }
@@ -128,7 +129,7 @@ fn follow(name: &str, folder: &Folder, exit_codes: &[i32]) {
 fn for_learners() {
     follow("index", &Folder::new(), &[FAILS]);
     follow("workbench", &Folder::new(), &[WINDOW; 3]);
-    follow("command-line", &Folder::new(), &[OK, OK, OK, OK, WINDOW, OK, FAILS, OK, OK, OK, OK, OK]);
+    follow("command-line", &Folder::new(), &[OK, OK, OK, OK, WINDOW, OK, FAILS, OK, OK, OK, OK, OK, OK]);
     follow("every-order", &Folder::new(), &[OK, FAILS, FAILS]);
     follow("practice", &Folder::new(), &[FAILS, FAILS, WINDOW]);
     follow("project", &Folder::new(), &[OK, OK, FAILS, OK, OK, OK, WINDOW]);

@@ -70,13 +70,13 @@ fn on_a_phone_the_runs_are_stacked() {
 
 /// A comparison in which only the main run has a stale read.
 fn compared() -> State {
-    let mut state = lab("raft", 8, &["read_without_asking=on"]);
+    let mut state = lab("raft", 8, &["unconfirmed_reads=on"]);
     state.wide = true;
     state.playback.jump_to(RunPosition::end_of(Time::millis(2_000)));
-    state.apply_action(Action::Do(sim::command::parse_command("cut @leader").expect("a command")));
+    state.apply_action(Action::Do(sim::command::parse_command("partition @leader").expect("a command")));
     state.apply_action(Action::ShowTab(SidePanelTab::Comparison));
     state.apply_action(Action::Comparison(ComparisonAction::Compare(ComparisonVariation::Setting(
-        "read_without_asking=off".to_owned(),
+        "unconfirmed_reads=off".to_owned(),
     ))));
     state.apply_action(Action::Seek(RunPosition::end_of(Time::millis(6_000))));
     while state.tick(0.1) {}

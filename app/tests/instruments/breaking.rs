@@ -50,7 +50,7 @@ fn shows(window: &Window, words: &str) -> bool {
 #[test]
 fn a_shortcut_opens_the_search_and_its_result_is_shown_at_the_violation() {
     let (id, seconds, pothole, headline) = testkit::pick_by_test_depth(
-        ("chain", 1, "ok_from_head=on", "Stale read"),
+        ("chain", 1, "ack_before_replication=on", "Stale read"),
         // The headline names the most serious problem. Here the read misses a write because that write was lost.
         ("raft", 8, "ack_before_fsync=on", "Lost write"),
     );
@@ -137,9 +137,7 @@ fn a_ready_made_bug_violates_a_guarantee_in_two_clicks() {
         "Partition the leader. It keeps acknowledging writes while the other nodes elect a new leader.",
     );
     window.get_by_label("Do it for me: Acknowledge before replicating").click();
-    until(&mut window, |state| {
-        state.playback.violation_time_and_event("an acknowledged write survives").is_some()
-    });
+    until(&mut window, |state| state.playback.violation_time_and_event("durability").is_some());
     until(&mut window, |state| !state.pace.is_playing());
 }
 

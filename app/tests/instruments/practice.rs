@@ -28,7 +28,7 @@ fn won() -> State {
     let mut state = State::at_welcome_screen(SavedState::default());
     state.open_assignment(lessons::Assignment::parse("problem.md", problem_text()).unwrap());
     state.apply_action(Action::Close);
-    play(&mut state, &[(2_000, "cut n1"), (3_000, "crash n3"), (4_000, "put c1 list=tea")]);
+    play(&mut state, &[(2_000, "partition n1"), (3_000, "crash n3"), (4_000, "put c1 list=tea")]);
     state
 }
 

@@ -92,7 +92,7 @@ fn secrets(assignment: &Assignment) -> Vec<String> {
     secrets.extend(scheme.incident.remedies.iter().map(|remedy| remedy.text.clone()));
     secrets.extend(scheme.scenarios.all().iter().map(|scenario| scenario.title.clone()));
     for setting in given.parameters.non_default_assignments() {
-        secrets.extend([given.lab().names().format_setting_with_aliases(&setting), setting]);
+        secrets.extend([setting.to_string(), setting]);
     }
     let mut playback = Playback::new(scheme.scenarios.all()[0].run(given, 0).unwrap());
     for timed in playback.run().commands.clone() {

@@ -244,7 +244,7 @@ fn window(_: &Path) {
     window.run_steps(3);
     let state = window.state_mut().state_mut();
     assert_eq!(state.playback.run().lab_id(), "backup");
-    state.apply_action(Action::Do(sim::command::parse_command("cut n1 | n2").unwrap()));
+    state.apply_action(Action::Do(sim::command::parse_command("partition n1 | n2").unwrap()));
     state.apply_action(Action::Seek(RunPosition::end_of(Time::millis(2_000))));
     state.run_frames_until_idle();
     assert!(state.playback.has_violation());

@@ -17,7 +17,7 @@ const MAX_CONTROLS: usize = 16;
 fn failing_program_link(lab: &'static dyn sim::Lab) -> String {
     assert_eq!(lab.about().id, "yours");
     let mut run = Run::new(lab);
-    run.parameters.assign("count_twice=on").unwrap();
+    run.parameters.assign("no_deduplication=on").unwrap();
     run.parameters.assign("load=off").unwrap();
     let commands = ["0s link c2 duplicate 100%", "1s add c2 5", "2s heal", "6s read c2"];
     run.commands = commands.map(|text| run::format::text_format::parse_timed_command(text).unwrap()).into();

@@ -18,7 +18,7 @@ fn a_node_is_isolated_and_written_to_from_its_card() {
     window.get_by_label_contains("Node n3").click();
     window.run();
     click(&mut window, "Partition");
-    assert!(last_command(&window).starts_with("cut n3"));
+    assert!(last_command(&window).starts_with("partition n3"));
     click(&mut window, "Send");
     assert!(last_command(&window).ends_with("list=milk to n3"), "{}", last_command(&window));
     window.get_by_label("Details").click();
@@ -74,7 +74,9 @@ fn a_link_is_cut_and_a_message_dropped_from_their_cards() {
     let message = Selection::Message(state.playback.view().in_flight[0].id);
     let link = Selection::Link(ActorId::node(1), ActorId::node(2));
     let mut window = harness(DESK, state);
-    for (selection, button, command) in [(message, "Drop", "drop"), (link, "Block only n1 to n2", "cut")] {
+    for (selection, button, command) in
+        [(message, "Drop", "drop"), (link, "Block only n1 to n2", "partition")]
+    {
         window.state_mut().state_mut().apply_action(Action::Select(selection));
         window.run();
         window.get_by_label("Close the card");

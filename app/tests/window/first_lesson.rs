@@ -85,7 +85,7 @@ fn skipping_a_step_shows_its_outcome() {
 #[test]
 fn the_button_recovers_from_an_early_partition() {
     let mut state = State::at_welcome_screen(SavedState::default());
-    state.apply_action(Action::Do(sim::command::parse_command("cut n1 | n2 n3").unwrap()));
+    state.apply_action(Action::Do(sim::command::parse_command("partition n1 | n2 n3").unwrap()));
     let mut window = window(DESK, state);
     window.run_steps(90);
     assert_eq!(course(&window).phase(), StepPhase::AwaitingLearnerAction, "milk cannot arrive any more");

@@ -231,7 +231,7 @@ fn a_solution_can_only_make_drags_that_the_scene_offers() {
 #[test]
 fn a_moved_token_survives_a_crash_and_a_later_join() {
     let mut run = Run::new(catalog::lab("sharding").unwrap());
-    for setting in ["placement=ring", "points=1", "load=off"] {
+    for setting in ["placement=ring", "virtual_nodes=1", "load=off"] {
         run.parameters.assign(setting).unwrap();
     }
     let lines = ["1s token n2 1 180", "3s crash n1", "4s restart n1", "5s join n6"];

@@ -67,7 +67,7 @@ fn while_a_majority_is_down_nobody_can_write_whether_anybody_tries_or_not() {
     let down = ["1s crash n1", "1s crash n2", "1s crash n3"];
     let nobody = (Verdict::Undecided, "Writes are blocked".to_owned());
     assert_eq!(headline(&["load=off"], &down, 2), nobody);
-    assert_eq!(headline(&["load=off"], &["1s cut n1 n2 | n3 n4 | n5"], 2), nobody);
+    assert_eq!(headline(&["load=off"], &["1s partition n1 n2 | n3 n4 | n5"], 2), nobody);
     assert_eq!(headline(&["load=off"], &down[..2], 2).0, Verdict::Holds);
 }
 
@@ -79,7 +79,10 @@ fn each_lab_says_which_quorums_its_writes_need() {
     let crashed = ["1s crash n1", "1s crash n2", "1s crash n4", "1s crash n5"];
     assert_eq!(words("spanner", &["groups=2", "replicas=3"], &crashed), "Writes are blocked");
     assert_eq!(words("spanner", &["groups=2", "replicas=3"], &crashed[..2]), "Some writes are blocked");
-    assert_eq!(words("regions", &[], &["1s cut n1 | n2 | n3 | n4 | n5 | n6 | n7"]), "Writes are blocked");
+    assert_eq!(
+        words("regions", &[], &["1s partition n1 | n2 | n3 | n4 | n5 | n6 | n7"]),
+        "Writes are blocked"
+    );
     // Four of seven are a majority, but PBFT needs five.
     assert_eq!(words("pbft", &["f=2", "signatures=tags"], &crashed[..3]), "Writes are blocked");
     // A blockchain keeps growing with any number of miners.
@@ -90,7 +93,7 @@ fn each_lab_says_which_quorums_its_writes_need() {
 #[test]
 fn the_lost_value_is_named() {
     let set = ["nodes=3", "load=off", "ack_before_majority=on"];
-    let lost = ["1s cut @leader", "1.1s put c1 list=tea", "2s heal"];
+    let lost = ["1s partition @leader", "1.1s put c1 list=tea", "2s heal"];
     let (verdict, words) = headline(&set, &lost, 5);
     assert_eq!((verdict, words.as_str()), (Verdict::Violated, "Lost write: “tea”"));
 }
@@ -105,7 +108,7 @@ fn a_read_that_misses_an_acknowledged_write_is_a_stale_read() {
 
 #[test]
 fn a_read_of_a_value_that_nobody_wrote_is_not_called_stale() {
-    let run = "potholes 1\nlab derived\nset load=off\nset drop_if_older=on\nseed 16\nfor 388ms\n\
+    let run = "potholes 1\nlab derived\nset load=off\nset non_atomic_version=on\nseed 16\nfor 388ms\n\
         at 200ms get c1 offer\nat 250ms put c3 offer=dates\n";
     assert_eq!(headline_of_file(run), (Verdict::Violated, "Read of unwritten value".to_owned()));
 }

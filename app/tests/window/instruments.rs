@@ -89,7 +89,8 @@ fn changing_the_run_clears_the_highlighted_causes() {
 
 #[test]
 fn a_node_knows_only_what_it_has_received() {
-    let mut window = harness(DESK, broken(2_400, &["1s cut n5 | n1 n2 n3 n4 c1 c2", "1500ms crash n1"]));
+    let mut window =
+        harness(DESK, broken(2_400, &["1s partition n5 | n1 n2 n3 n4 c1 c2", "1500ms crash n1"]));
     window.run();
     let cut = ActorId::node(5);
     window.state_mut().state_mut().apply_action(Action::Select(Selection::Actor(cut)));
@@ -165,7 +166,7 @@ fn lost_write() -> State {
     for set in ["nodes=3", "ack_before_majority=on"] {
         run.parameters.assign(set).expect("a parameter");
     }
-    run.commands = ["1s cut @leader", "2s heal"]
+    run.commands = ["1s partition @leader", "2s heal"]
         .map(|text| run::format::text_format::parse_timed_command(text).expect("a command"))
         .to_vec();
     run.end = Time::millis(6_000);
@@ -268,7 +269,7 @@ fn branches_are_named_compared_and_thrown_away() {
 fn the_exported_svg_renders() {
     let state = broken(
         3_000,
-        &["800ms cut n2 | n1 n3 n4 n5", "1200ms crash @leader", "1700ms pause n4 for 200ms", "2s heal"],
+        &["800ms partition n2 | n1 n3 n4 n5", "1200ms crash @leader", "1700ms pause n4 for 200ms", "2s heal"],
     );
     let playback = &state.playback;
     let title = window::files::export::title_for_export(playback.run());

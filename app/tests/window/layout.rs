@@ -30,8 +30,8 @@ fn a_failure_link_shows_the_story_and_the_picture_on_any_screen() {
     for (size, words) in [
         (DESK, ""),
         (PHONE, ""),
-        (DESK, "&beside=no_numbers=off"),
-        (PHONE, "&beside=no_numbers=off"),
+        (DESK, "&beside=no_fencing=off"),
+        (PHONE, "&beside=no_fencing=off"),
         (DESK, "&embed&show=overview"),
     ] {
         let mut window = visit(size, LOCK, words);
@@ -82,7 +82,7 @@ fn the_victim_and_the_selected_actor_have_their_lanes_in_view() {
 
 #[test]
 fn on_a_phone_the_timeline_tab_shows_the_timeline() {
-    for words in ["", "&beside=no_numbers=off"] {
+    for words in ["", "&beside=no_fencing=off"] {
         let mut window = visit(PHONE, LOCK, words);
         window.get_by_label("Timeline").click();
         pass(&mut window, 4);

@@ -395,7 +395,7 @@ fn three_times_the_text_is_the_phone_layout() {
 fn the_state_is_available_as_json() {
     let state = lab();
     let told: serde_json::Value = serde_json::from_str(&state.state_json()).expect("JSON");
-    assert_eq!(told["schema"], 1);
+    assert_eq!(told["schema"], 2);
     assert_eq!(told["run"]["lab"], "raft");
     assert_eq!(told["verdict"]["holds"], true);
 }

@@ -189,7 +189,7 @@ fn a_preview_warns_of_a_violation_and_the_board_reports_it() {
 #[test]
 fn a_preview_warns_of_a_stale_read() {
     let script = "at 1s moves on\nat 1s put c1 list=milk\nat 1s deliver c1->n1\nat 1s deliver n1->c1\nat 1s get c2 list\nat 1s deliver c2->n3\n";
-    let run = format!("lab chain\nset nodes=3\nset load=off\nset ok_from_head=on\n{script}");
+    let run = format!("lab chain\nset nodes=3\nset load=off\nset ack_before_replication=on\n{script}");
     let mut window = harness(LAPTOP, state_of(&run, 2_000));
     pass(&mut window, 4);
 

@@ -116,7 +116,7 @@ proptest! {
 fn what_cannot_be_opened_leaves_the_run_as_it_was() {
     let mut state = State::restore(SavedState { lesson: None, ..saved() });
     while state.playback.advance_seek_and_checks(10_000) != run::PlaybackProgress::Done {}
-    state.playback.issue_command(sim::command::parse_command("cut n2").unwrap()).unwrap();
+    state.playback.issue_command(sim::command::parse_command("partition n2").unwrap()).unwrap();
     let (run, shown, digest) =
         (state.playback.run().clone(), state.playback.shown_moment(), state.playback.state_digest());
     let good = state.playback.shareable_link();

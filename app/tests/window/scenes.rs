@@ -10,7 +10,7 @@ use super::*;
 
 const LESSON: &str = "---
 title: A stale lock holder
-lab: lock seed=1 load=off latency_min=20ms latency_max=20ms no_numbers=on
+lab: lock seed=1 load=off latency_min=20ms latency_max=20ms no_fencing=on
 ---
 ## Write {#write}
 Crash [the store](@ node(n1) | the store).

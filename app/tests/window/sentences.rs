@@ -50,10 +50,7 @@ impl Snapshot {
             story.because.iter().for_each(|cause| self.add("cause", cause));
         }
         for timed in &run.commands {
-            self.add(
-                &format!("`{}`", names.format_with_aliases(&timed.command)),
-                &names.describe_command(&timed.command),
-            );
+            self.add(&format!("`{}`", timed.command), &names.describe_command(&timed.command));
         }
         if let Some(evidence) = playback.counterexample() {
             let lines = [&evidence.headline, &evidence.counted].into_iter();

@@ -213,7 +213,7 @@ fn clusters() -> Vec<(String, Run)> {
 
 /// Commands that crowd the canvas: many messages in flight, then a partition, a crash and a slow node.
 const BUSY: [&str; 4] =
-    ["700ms link all delay 90ms", "1.6s cut n1 | n2 n3", "2.2s crash n2", "2.3s slow n3 10x"];
+    ["700ms link all delay 90ms", "1.6s partition n1 | n2 n3", "2.2s crash n2", "2.3s slow n3 10x"];
 
 fn told(pairs: &[(PaintedElement, PaintedElement)]) -> String {
     let told = pairs.iter().take(4).map(|(a, b)| format!("{a:?}\n      on {b:?}")).collect::<Vec<_>>();
@@ -319,7 +319,7 @@ fn no_labels_overlap_on_the_timeline() {
         run.end = Time::millis(12_000);
         run.commands =
             BUSY.iter().map(|text| run::format::text_format::parse_timed_command(text).unwrap()).collect();
-        run.commands.push(run::format::text_format::parse_timed_command("2.35s mend").unwrap());
+        run.commands.push(run::format::text_format::parse_timed_command("2.35s reconnect").unwrap());
         let mut saved = SavedState::default();
         saved.layout.reveal_all_panels();
         let mut window = Window::new(State::new(Playback::new(run), saved));

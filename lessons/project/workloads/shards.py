@@ -119,7 +119,7 @@ class Checker(BaseChecker):
 
     def check_failure(self, op: Op, shards: set[int]) -> None:
         waited = now() - op.start
-        was_healthy = op.node in live_nodes() and calm_for() >= waited + setting("settle")
+        was_healthy = op.node in live_nodes() and calm_for() >= waited + setting("convergence_time")
         was_replaced = op.response is None and waited < setting("timeout") - 1
         if not was_healthy or was_replaced or any(self.was_outrun(op, shard) for shard in shards):
             return

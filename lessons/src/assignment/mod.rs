@@ -22,7 +22,7 @@ use crate::unknown_word_message;
 use run::Run;
 use sim::RunPosition;
 use sim::kit::pluralize;
-use sim::names::NameKind;
+use sim::names::{DisplayNames, NameKind, is_same_name};
 use text::spelling::closest_match;
 
 /// The maximum length, in characters, of the task text in a legacy assignment link. The text becomes the assignment's title, and
@@ -158,7 +158,7 @@ impl Assignment {
             let names = given.run.lab().names();
             let title = |id: &String| match id.as_str() {
                 "seed" | "program" | "settings" => format!("the {id}"),
-                "mistakes" => "the potholes (planted bugs)".to_owned(),
+                "potholes" => "the potholes (planted bugs)".to_owned(),
                 id => format!("“{}”", names.title(NameKind::Setting, id)),
             };
             asks.push(format!(
@@ -180,11 +180,7 @@ impl Assignment {
 
     /// The permitted types of fault, as a list.
     fn allowed_faults_text(&self) -> String {
-        self.kinds
-            .iter()
-            .map(|kind| sim::command::display_name_for_command(kind))
-            .collect::<Vec<_>>()
-            .join(", ")
+        self.kinds.join(", ")
     }
 
     /// The goal in the teacher's words, or else the text of its condition.
@@ -194,22 +190,19 @@ impl Assignment {
     }
 }
 
-/// Returns the entry of `ids` that matches `name`, either directly or through the alias that `alias_of` gives for it. Case is
-/// ignored, and spaces, underscores and hyphens are interchangeable. If none matches, the error describes `name` as an unknown
-/// `noun`.
-fn resolve_id_or_alias(
+/// Returns the entry of `ids` that `name` stands for, which may be a former name. Case is ignored, and spaces, underscores and
+/// hyphens are interchangeable. If none matches, the error describes `name` as an unknown `noun`.
+fn find_id(
     noun: &str,
     name: &str,
     ids: &[&'static str],
-    alias_of: impl Fn(&'static str) -> &'static str,
+    (names, kind): (DisplayNames, NameKind),
 ) -> Result<&'static str, String> {
-    let plain = |text: &str| text.replace([' ', '_'], "-").to_lowercase();
-    let matches = |word: &str| plain(word) == plain(name);
-    let ids = ids.iter().copied();
-    let found = ids.clone().find(|id| matches(id)).or_else(|| ids.clone().find(|id| matches(alias_of(id))));
-    let words: Vec<&str> = ids.clone().map(&alias_of).collect();
-    found.ok_or_else(|| match closest_match(&plain(name), words.iter().copied().chain(ids)) {
-        Some(meant) => format!("unknown {noun} “{name}”; did you mean “{meant}”?"),
-        None => unknown_word_message(noun, name, &words),
+    let find = |word: &str| ids.iter().copied().find(|id| is_same_name(id, word));
+    find(name).or_else(|| find(names.current_id(kind, &name.to_lowercase()))).ok_or_else(|| {
+        match closest_match(&name.replace([' ', '_'], "-").to_lowercase(), ids.iter().copied()) {
+            Some(meant) => format!("unknown {noun} “{name}”; did you mean “{meant}”?"),
+            None => unknown_word_message(noun, name, ids),
+        }
     })
 }

@@ -87,7 +87,7 @@ impl Observations {
             run.commands.push(timed.clone());
         }
         run.commands.sort_by_key(|timed| timed.at);
-        run.resolve_command_aliases();
+        run.update_command_names();
         let end = RunPosition::end_of(run.end);
         let mut playback = Playback::new(run);
         playback.set_max_events(MAX_EVENTS);
@@ -149,7 +149,7 @@ impl Observations {
     }
 
     fn is_named(&self, name: &str, kind: NameKind, id: &str) -> bool {
-        self.playback.lab().names().id_for_alias(kind, name) == id
+        self.playback.lab().names().current_id(kind, name) == id
     }
 
     fn is_hidden(&self, kind: NameKind, id: &str) -> bool {
@@ -225,7 +225,7 @@ fn is_open_to_operator(command: &Command, lab: &dyn sim::Lab) -> bool {
     match command {
         Command::Crash { .. } | Command::Restart(_) => true,
         Command::LabCommand { verb, .. } => {
-            let verb = lab.names().id_for_alias(NameKind::LabCommand, verb);
+            let verb = lab.names().current_id(NameKind::LabCommand, verb);
             lab.verbs().iter().any(|spec| spec.client && spec.name == verb)
         }
         _ => false,

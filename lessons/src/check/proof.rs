@@ -64,10 +64,10 @@ impl Counterexample {
             return format!("Action: {}", self.unless);
         };
         let describe = |(name, value)| {
-            let id = lab.names().id_for_alias(sim::names::NameKind::Setting, name);
+            let id = lab.names().current_id(sim::names::NameKind::Setting, name);
             match lab.potholes().iter().find(|pothole| pothole.id == id) {
                 Some(pothole) => format!("Pothole: {}", pothole.title),
-                None => lab.names().setting_heading(id, lab.names().choice_id_for_alias(id, value)),
+                None => lab.names().setting_heading(id, lab.names().current_choice(id, value)),
             }
         };
         self.unless

@@ -6,7 +6,6 @@ use run::Playback;
 use run::story::Harm;
 use run::verdict::guarantee_status::GuaranteeOfferStatus;
 use run::verdict::guarantees::describe_guarantee;
-use sim::names::NameKind;
 use sim::{EventId, ParameterValue, Time};
 
 use super::{LessonProblem, step_expressions};
@@ -16,7 +15,7 @@ use crate::scene::Passage;
 use crate::session::LessonSession;
 
 /// The ID of the guarantee that a program raises no error.
-const NO_PROGRAM_ERRORS: &str = "no mistake";
+const NO_PROGRAM_ERRORS: &str = "no-program-errors";
 /// Words that begin with this many equal letters count as the same, as “linearizable” and “linearizability” do.
 const STEM_CHARS: usize = 6;
 
@@ -93,7 +92,7 @@ fn violation(session: &LessonSession, playback: &Playback) -> Option<Finding> {
         harm.name,
         harm.at,
         harm.sentence.trim_end_matches('.'),
-        playback.lab().names().alias_or_id(NameKind::Guarantee, guarantee)
+        guarantee
     );
     Some((guarantee, (!mentions(session, playback, harm)).then_some(warning)))
 }

@@ -34,12 +34,7 @@ pub(super) fn evaluate_expression(
             let (left, right) = (of(a), of(b));
             let is_respelled = |expression, value: &ConditionValue, other: &Expression| match (value, other) {
                 (ConditionValue::Text(value), Expression::BareWords(words)) => {
-                    spelling::is_alias_of_expression_value(
-                        playback.lab().names(),
-                        expression,
-                        value,
-                        &words.join(" "),
-                    )
+                    spelling::is_other_spelling(playback.lab().names(), expression, value, &words.join(" "))
                 }
                 _ => false,
             };
@@ -83,7 +78,7 @@ pub(super) fn prepare_call<'a>(
     let resolved = |(position, argument)| {
         let words = evaluate_argument_as_strings(argument, playback, scope);
         match spelling::expected_id_kind_for_argument(name, position) {
-            Some(kind) => vec![lab_display_names.id_for_alias(kind, &words.join(" ")).to_owned()],
+            Some(kind) => vec![lab_display_names.current_id(kind, &words.join(" ")).to_owned()],
             None => words,
         }
     };
@@ -152,7 +147,7 @@ fn apply_arithmetic(
 fn parameter_value(playback: &Playback, id: &str) -> ConditionValue {
     use sim::ParameterValue as P;
     let parameters = playback.parameters();
-    let id = playback.lab().names().id_for_alias(NameKind::Setting, id);
+    let id = playback.lab().names().current_id(NameKind::Setting, id);
     match parameters.get(id) {
         None => ConditionValue::Missing,
         Some(P::Switch(on)) => ConditionValue::Bool(on),
@@ -251,7 +246,10 @@ impl FunctionCall<'_> {
             "cut" => ConditionValue::Bool(self.is_partitioned()),
             "field" => self.read_from_actor_argument(|a| {
                 let id = self.argument_text(1);
-                let field = a.fields.iter().find(|field| field.id == id)?;
+                // A program's own field may have a name that one of the lab's used to have.
+                let find = |id: &str| a.fields.iter().find(|field| field.id == id);
+                let field =
+                    find(&id).or_else(|| find(self.lab_display_names.current_id(NameKind::Field, &id)))?;
                 Some(
                     field
                         .value
@@ -316,8 +314,8 @@ impl FunctionCall<'_> {
 
     /// Returns the text of the argument at `index`, followed by any older or newer wordings of it that the lab lists. Callers
     /// accept any of them, so that a condition still matches after the lab rewords a text.
-    fn argument_text_with_aliases(&self, index: usize) -> Vec<String> {
-        self.lab_display_names.all_known_wordings(&self.argument_text(index))
+    fn argument_wordings(&self, index: usize) -> Vec<String> {
+        self.lab_display_names.all_known_wordings(&self.argument_text(index)).map(String::from).collect()
     }
 
     /// The nodes and clients that the argument at `index` refers to. `*` stands for all of them, and `@leader` for the current
@@ -422,12 +420,12 @@ impl FunctionCall<'_> {
         let in_column = |name: &String| {
             view.state_panels.iter().find_map(|strip| strip.table_entry(*actors.first()?, name))
         };
-        let entry = self.argument_text_with_aliases(1).iter().find_map(in_column);
+        let entry = self.argument_wordings(1).iter().find_map(in_column);
         entry.map_or(ConditionValue::Missing, |entry| ConditionValue::Text(entry.text.to_string()))
     }
 
     fn has_actor_logged_text(&self, is_wanted_state: impl Fn(LogCellState) -> bool) -> bool {
-        let (actors, texts) = (self.actors_named_by_argument(0), self.argument_text_with_aliases(1));
+        let (actors, texts) = (self.actors_named_by_argument(0), self.argument_wordings(1));
         let view = self.playback.view();
         let rows =
             view.state_panels.iter().flat_map(|strip| strip.rows()).filter(|row| actors.contains(&row.actor));
@@ -461,7 +459,7 @@ impl FunctionCall<'_> {
             (self.argument_text(0), self.argument_words(1) == ["*"] || self.evaluated_arguments.len() < 2);
         let actors = if anybody { Vec::new() } else { self.actors_named_by_argument(1) };
         let accepted_values = |at: usize| {
-            let mut values = self.argument_text_with_aliases(at);
+            let mut values = self.argument_wordings(at);
             // A list such as `n1 n2` matches any of its members.
             let words = self.argument_words(at);
             if words.iter().all(|word| word.parse::<ActorId>().is_ok()) {
@@ -572,7 +570,7 @@ impl FunctionCall<'_> {
 
     /// The arguments from `first` on, each with its other wordings.
     pub fn operation_filters(&self, first: usize) -> Vec<Vec<String>> {
-        (first..self.evaluated_arguments.len()).map(|at| self.argument_text_with_aliases(at)).collect()
+        (first..self.evaluated_arguments.len()).map(|at| self.argument_wordings(at)).collect()
     }
 
     /// The text of each argument from `first` on, unless it is `*`.

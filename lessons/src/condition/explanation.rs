@@ -256,7 +256,7 @@ fn describe_call(
             return property(if word.is_empty() { "version" } else { word });
         }
         "field" => {
-            return property(&format!("“{}”", names.alias_or_id(NameKind::Field, &call.argument_text(1))));
+            return property(&format!("“{}”", call.argument_text(1)));
         }
         "entry" => return property(&format!("entry “{}”", call.argument_text(1))),
         "bytes_sent" => {
@@ -394,7 +394,7 @@ fn describe_facts(function: &str, call: &FunctionCall<'_>, mismatch: &Mismatch) 
     let expected = &mismatch.expected;
     let id = call.argument_text(0);
     let mut words = call.specific_arguments(2);
-    words.insert(0, playback.lab().names().alias_or_id(NameKind::Fact, &id).to_owned());
+    words.insert(0, id.clone());
     let name = words.join(" ");
     let actors = name_actors(call, 1, "any node");
 

@@ -18,7 +18,7 @@
 //! | the check of every order | `orders(passes)`, `orders(states)`, `orders(outcomes, 7)` |
 //! | sizes | `disk_bytes(n1 n2)`, `state_bytes(*)`, `reachable_bytes(*)` (the largest), `bytes_sent(*)` (the total) |
 //! | messages | `sent(n1, n3, append)`, `received(n1, n3, append)`, `lost(n1, n3, append)` |
-//! | commands | `did(cut)`, `did(crash, n1)`: a command that starts with these words |
+//! | commands | `did(partition)`, `did(crash, n1)`: a command that starts with these words |
 //! | facts | `fact(leader, n3, 2)`: a fact that the lab recorded, by name, node and values; `*` matches anything |
 //!
 //! A function about past events (operations, messages, commands, facts and `broken`) is both a truth value and a time: that of the
@@ -259,9 +259,7 @@ impl Condition {
     /// The IDs of the guarantees that it passes to `broken` or `holds`.
     pub(crate) fn guarantees(&self, lab: &dyn sim::Lab) -> Vec<String> {
         let words = ["broken", "holds"].into_iter().flat_map(|function| self.first_arguments(function));
-        words
-            .map(|word| lab.names().id_for_alias(sim::names::NameKind::Guarantee, &word).to_owned())
-            .collect()
+        words.map(|word| lab.names().current_id(sim::names::NameKind::Guarantee, &word).to_owned()).collect()
     }
 }
 

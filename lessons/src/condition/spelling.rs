@@ -1,6 +1,5 @@
-//! The spellings that a word in a condition can have: an ID or its alias, and a text's released or current wording.
+//! The spellings that a word in a condition can have: a current or a former name, and a text's wording in any release.
 
-use sim::command::command_id_for_alias;
 use sim::names::{DisplayNames, NameKind};
 
 use super::Expression;
@@ -11,7 +10,6 @@ pub(super) fn expected_id_kind_for_argument(function: &str, position: usize) -> 
         ("param", 0) => Some(NameKind::Setting),
         ("holds" | "broken", 0) => Some(NameKind::Guarantee),
         ("fact" | "count", 0) => Some(NameKind::Fact),
-        ("field", 1) => Some(NameKind::Field),
         ("sent" | "received" | "lost", 2) => Some(NameKind::Message),
         _ => None,
     }
@@ -39,9 +37,9 @@ pub(super) fn setting_name_in_param_call(node: &Expression) -> Option<&str> {
 }
 
 /// Whether `word`, as written in a condition, is another spelling of `value`, the result of `expression`. For `param(…)` it may
-/// be an alias of the setting's value, and for `role(…)` an alias of the role. For any other call, the two may be the old and the
+/// be a former name of the setting's value, and for `role(…)` of the role. For any other call, the two may be the old and the
 /// current wording of a text that the lab has reworded, or Python's `None` and the word that is shown for it.
-pub(super) fn is_alias_of_expression_value(
+pub(super) fn is_other_spelling(
     names: DisplayNames,
     expression: &Expression,
     value: &str,
@@ -49,10 +47,10 @@ pub(super) fn is_alias_of_expression_value(
 ) -> bool {
     match (setting_name_in_param_call(expression), expression) {
         (Some(setting), _) => {
-            names.choice_id_for_alias(names.id_for_alias(NameKind::Setting, setting), word) == value
+            names.current_choice(names.current_id(NameKind::Setting, setting), word) == value
         }
         (None, Expression::Call(function, _)) if function == "role" => {
-            names.id_for_alias(NameKind::Role, word) == value
+            names.current_id(NameKind::Role, word) == value
         }
         (None, Expression::Call(..)) => {
             names.are_equal_ignoring_rewording(word, value)
@@ -70,20 +68,20 @@ fn is_bare_list(word: &str, value: &str) -> bool {
 }
 
 /// Returns the spellings that one argument of a `did(…)` condition may have in an issued command. These are `word` itself and any
-/// IDs for which it is an alias. `position` is the argument's index, where 0 is the command's name.
+/// IDs whose former name it is. `position` is the argument's index, where 0 is the command's name.
 pub(super) fn command_word_spellings(names: DisplayNames, position: usize, word: &str) -> Vec<String> {
     let mut words = vec![word.to_owned()];
     if position == 0 {
-        words.push(command_id_for_alias(names.id_for_alias(NameKind::LabCommand, word)).to_owned());
+        words.push(names.current_id(NameKind::LabCommand, word).to_owned());
     } else if let Some((setting, value)) = word.split_once('=') {
-        let id = names.id_for_alias(NameKind::Setting, setting);
-        words.push(format!("{id}={}", names.choice_id_for_alias(id, value)));
+        let id = names.current_id(NameKind::Setting, setting);
+        words.push(format!("{id}={}", names.current_choice(id, value)));
     } else if let Some(role) = word.strip_prefix('@') {
-        words.push(format!("@{}", names.id_for_alias(NameKind::Role, role)));
+        words.push(format!("@{}", names.current_id(NameKind::Role, role)));
     } else {
         words.extend(
             [NameKind::Timer, NameKind::ByzantineBehaviour, NameKind::Message]
-                .map(|kind| names.id_for_alias(kind, word).to_owned()),
+                .map(|kind| names.current_id(kind, word).to_owned()),
         );
     }
     words

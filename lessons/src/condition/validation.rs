@@ -5,7 +5,7 @@
 //! such a name is rejected only if it looks like a typo of a known one. [`crate::check::warnings`] reports the other unknown names.
 
 use super::{Condition, Expression, eval, spelling};
-use crate::format::suggestions::{unknown_word_message, validate_id_or_alias};
+use crate::format::suggestions::{unknown_word_message, validate_id};
 use run::report::RunExecution;
 use run::{Playback, Run};
 use sim::collections::ordered::SortedSet;
@@ -297,17 +297,16 @@ impl<'a> ConditionValidator<'a> {
             }
             FunctionArgumentType::Guarantee => {
                 let promises = self.guarantee_ids.get_or_init(|| guarantee_ids_usable_in_conditions(run));
-                validate_id_or_alias(run, IdKind::Guarantee, "guarantee", &word, promises)
+                validate_id(run, IdKind::Guarantee, "guarantee", &word, promises)
             }
             FunctionArgumentType::Setting => self.validate_setting_id(&word),
             FunctionArgumentType::Command => {
                 let names = run.lab().names();
                 let verbs = run.lab().verbs().iter().map(|verb| verb.name);
                 let ids: Vec<&str> = sim::command::KERNEL_COMMAND_IDS.iter().copied().chain(verbs).collect();
-                let shown: Vec<&str> = ids.iter().map(|id| names.command_display_name(id)).collect();
                 let first = words.first().map_or("", String::as_str).split(' ').next().unwrap_or_default();
-                let is_known = ids.contains(&first) || shown.contains(&first);
-                if is_known { Ok(()) } else { Err(unknown_word_message("command", first, &shown)) }
+                let is_known = ids.contains(&names.current_id(IdKind::LabCommand, first));
+                if is_known { Ok(()) } else { Err(unknown_word_message("command", first, &ids)) }
             }
             FunctionArgumentType::FactName => {
                 self.reject_misspelt_name(IdKind::Fact, "fact", &word, |seen| &seen.facts)
@@ -324,7 +323,7 @@ impl<'a> ConditionValidator<'a> {
     fn validate_setting_id(&self, id: &str) -> Result<(), String> {
         let Some(run) = self.run else { return Ok(()) };
         let known: Vec<&str> = run.lab().parameters().iter().map(|parameter| parameter.id).collect();
-        validate_id_or_alias(run, IdKind::Setting, "setting", id, &known)
+        validate_id(run, IdKind::Setting, "setting", id, &known)
     }
 
     fn reject_misspelt_name(
@@ -336,7 +335,7 @@ impl<'a> ConditionValidator<'a> {
     ) -> Result<(), String> {
         let Some(run) = self.run else { return Ok(()) };
         let names = run.lab().names();
-        if names.get(kind, names.id_for_alias(kind, word)).is_some() {
+        if names.get(kind, names.current_id(kind, word)).is_some() {
             return Ok(());
         }
         let known = select_names(self.sampled_names.get_or_init(|| collect_names_from_sample_runs(run)));
@@ -460,7 +459,7 @@ mod tests {
             "broken(linearizable) - asked(c1, milk) > 1.5s",
             "param(nodes) = 5 or param nodes = 3",
             "fact(leader, n3, 2) and count(leader, *) > 1",
-            "sent(n1, n3, append) and did(cut) and did(crash, n1) and cut(n1, n2 n3)",
+            "sent(n1, n3, append-entries) and did(partition) and did(crash, n1) and cut(n1, n2 n3)",
             "role(n1) = leader and now > 5s and survived() >= 10",
         ] {
             assert_eq!(error_for(text), "", "{text}");
@@ -483,7 +482,7 @@ mod tests {
             ("version(n1) != two", "not a number"),
             ("did(crush, n1)", "“crash”"),
             ("fact(leadr)", "“leader”"),
-            ("sent(n1, n2, apend)", "“append”"),
+            ("sent(n1, n2, apend-entries)", "“append-entries”"),
             ("field(n1, comitted) > 3", "“committed”"),
             ("role(n1)", "role(n1) = leader"),
             ("now", "“now” is not a condition by itself"),

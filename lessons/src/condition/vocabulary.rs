@@ -149,7 +149,7 @@ impl KnownLabNames {
         let mut words = self.node_program_source_text.split(|c: char| !c.is_alphanumeric() && c != '_');
         let in_program =
             words.any(|word| word == name) || self.node_program_source_text.contains(&format!("\"{name}\""));
-        let id = self.run.lab().names().id_for_alias(category.to_name_kind(), name);
+        let id = self.run.lab().names().current_id(category.to_name_kind(), name);
         self.known_names.iter().any(|known| known.0 == category && known.1 == id)
             || category != LabNameCategory::TraceFact && in_program
     }
@@ -191,9 +191,8 @@ impl KnownLabNames {
     fn unknown_name_warning(&self, category: LabNameCategory, name: &str) -> String {
         let noun = category.noun();
         let ids = self.known_names.iter().filter(|known| known.0 == category).map(|known| known.1);
-        let names = self.run.lab().names();
-        let known: Vec<&str> = ids.clone().map(|id| names.alias_or_id(category.to_name_kind(), id)).collect();
-        let advice = match closest_match(name, known.iter().copied().chain(ids)) {
+        let known: Vec<&str> = ids.collect();
+        let advice = match closest_match(name, known.iter().copied()) {
             Some(meant) => format!("Did you mean “{meant}”?"),
             None => format!("The sample runs have these {noun}s: {}", known.join(", ")),
         };

@@ -116,7 +116,7 @@ fn draft_step(
     let names = playback.lab().names();
     let descriptions: Vec<String> = done.iter().map(|command| names.describe_command(command)).collect();
     let title = sim::kit::capitalized(descriptions.first()?);
-    let words: Vec<String> = done.iter().map(|command| names.format_with_aliases(command)).collect();
+    let words: Vec<String> = done.iter().map(|command| command.to_string()).collect();
     let until: Vec<String> = words.iter().map(|words| condition_matching_issued_command(words)).collect();
     let mut text = format!("## {title} {{#step-{step_number}}}\n{INTRO_PLACEHOLDER}\n");
     if at > from || !first.is_empty() {
@@ -191,12 +191,12 @@ pub(crate) mod tests {
 
     /// Commands that make Raft lose an acknowledged write if it acknowledges before fsync.
     pub(crate) const LOST: [&str; 7] = [
-        "1s cut n2 for 1.5s",
+        "1s partition n2 for 1.5s",
         "1s disk n1 slow 100x",
         "2s put c1 list=tea",
         "2.3s crash n1 keep 0",
         "2.5s restart n1",
-        "2.6s cut n3",
+        "2.6s partition n3",
         "5s get c2 list",
     ];
 
@@ -214,9 +214,9 @@ pub(crate) mod tests {
     fn a_generated_lesson_passes_the_check() {
         let runs = [
             ("raft", &["nodes=3", "load=off", "ack_before_fsync=on"][..], &LOST[..]),
-            ("raft", &[], &["1.5s cut n1 n2 | n3 n4 n5", "1.5s crash n5", "4s heal"]),
+            ("raft", &[], &["1.5s partition n1 n2 | n3 n4 n5", "1.5s crash n5", "4s heal"]),
             ("2pc", &[], &["500ms crash n1", "2s restart n1"]),
-            ("dynamo", &[], &["0.5s cut n1→n2", "1s link n3→n4 loss 10%", "2s pause n5 for 1s"]),
+            ("dynamo", &[], &["0.5s partition n1→n2", "1s link n3→n4 loss 10%", "2s pause n5 for 1s"]),
         ];
         for (lab, set, commands) in testkit::every_nth_unless_deep(runs, 2) {
             let text = written(lab, set, commands).unwrap();
@@ -232,7 +232,7 @@ pub(crate) mod tests {
     #[test]
     fn runs_with_no_commands_or_too_many_are_rejected() {
         assert!(written("raft", &[], &[]).unwrap_err().contains("has no commands"));
-        let many: Vec<String> = (1..=21).map(|at| format!("{at}s redraw {at}")).collect();
+        let many: Vec<String> = (1..=21).map(|at| format!("{at}s reseed {at}")).collect();
         let many: Vec<&str> = many.iter().map(String::as_str).collect();
         assert!(written("raft", &[], &many).unwrap_err().contains("21 steps"));
     }

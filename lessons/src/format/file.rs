@@ -165,7 +165,7 @@ mod tests {
 
     const GOOD: &str = "---\ntitle: T\npath: first 1\nlab: raft seed=7 nodes=3\nsource: S\nsay: X.\n---\n\
         ## One {#one}\nSome prose.\nplay: leads(n1)\npredict: What?\n- a | if leads(n1)\n  Yes. see: asked(c1, tea)\n\
-        - b | if not leads(n1)\n  No.\ndo: cut n1; wait 1s\nuntil: down(n1)\nhint 20s: Look.\nhint 60s: point n1\nthen: Done.\n";
+        - b | if not leads(n1)\n  No.\ndo: partition n1; wait 1s\nuntil: down(n1)\nhint 20s: Look.\nhint 60s: point n1\nthen: Done.\n";
 
     #[test]
     fn a_valid_lesson_parses() {
@@ -193,15 +193,15 @@ mod tests {
             ("until: down(n1)", "untill: down(n1)", 17),
             ("until: down(n1)", "until: down(n1", 17),
             ("until: down(n1)", "until: nonsense(n1)", 17),
-            ("do: cut n1; wait 1s", "do: cut n1; wait x", 16),
+            ("do: partition n1; wait 1s", "do: partition n1; wait x", 16),
             ("## One {#one}", "## One", 8),
             ("- b | if not leads(n1)", "- b", 16),
-            ("do: cut n1; wait 1s", "do: continue #one", 16),
+            ("do: partition n1; wait 1s", "do: continue #one", 16),
             ("play: leads(n1)", "first: continue one\nplay: leads(n1)", 10),
             ("say: X.", "sai: X.", 6),
             ("hint 20s: Look.", "hint soon: Look.", 18),
             ("play: leads(n1)", "show: tyme\nplay: leads(n1)", 10),
-            ("do: cut n1; wait 1s", "do: look nonsense(n1)", 16),
+            ("do: partition n1; wait 1s", "do: look nonsense(n1)", 16),
         ];
         for (from, to, line) in cases {
             let error = Lesson::parse("x", &GOOD.replace(from, to)).unwrap_err();

@@ -1,6 +1,6 @@
 //! The header syntax that lessons and assignments share, in particular the `lab:` line with its seed and settings.
 
-use crate::format::suggestions::{unknown_word_message, validate_id_or_alias};
+use crate::format::suggestions::{unknown_word_message, validate_id};
 use run::Run;
 use sim::Parameters;
 use sim::names::NameKind;
@@ -87,13 +87,13 @@ impl LabRunSpec {
                 ));
             }
             run.parameters =
-                Parameters::defaults_at_revision(lab.parameters(), revision).with_name_aliases(lab.names());
+                Parameters::defaults_at_revision(lab.parameters(), revision).with_names(lab.names());
         }
         run.seed = self.seed;
         for assignment in &self.setting_assignments {
             let id = assignment.split('=').next().unwrap_or_default();
             let ids: Vec<&str> = lab.parameters().iter().map(|parameter| parameter.id).collect();
-            validate_id_or_alias(&run, NameKind::Setting, "setting", id, &ids)?;
+            validate_id(&run, NameKind::Setting, "setting", id, &ids)?;
             run.parameters.assign(assignment).map_err(|e| e.to_string())?;
         }
         Ok(run)

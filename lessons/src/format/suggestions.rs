@@ -20,9 +20,9 @@ pub fn unknown_word_message(noun: &str, word: &str, known: &[&str]) -> String {
     }
 }
 
-/// Checks that `word` is one of `ids`, or the alias that the run's lab gives to one of them. Otherwise returns an error message
+/// Checks that `word` is one of `ids`, or a former name of one of them. Otherwise returns an error message
 /// that suggests a correction. `noun` says what was expected, such as `setting`.
-pub(crate) fn validate_id_or_alias(
+pub(crate) fn validate_id(
     run: &Run,
     kind: NameKind,
     noun: &str,
@@ -30,17 +30,10 @@ pub(crate) fn validate_id_or_alias(
     ids: &[&str],
 ) -> Result<(), String> {
     let names = run.lab().names();
-    if ids.contains(&names.id_for_alias(kind, word)) {
+    if ids.contains(&names.current_id(kind, word)) {
         return Ok(());
     }
-    let shown: Vec<&str> = ids.iter().map(|id| names.alias_or_id(kind, id)).collect();
-    // A misspelt ID gets the same suggestion as a misspelt alias.
-    match closest_match(word, shown.iter().chain(ids).copied()) {
-        Some(meant) => {
-            Err(format!("unknown {noun} “{word}”; did you mean “{}”?", names.alias_or_id(kind, meant)))
-        }
-        None => Err(unknown_word_message(noun, word, &shown)),
-    }
+    Err(unknown_word_message(noun, word, ids))
 }
 
 #[cfg(test)]

@@ -34,9 +34,9 @@ pub(super) fn set_option(spec: &mut BoardSpec, name: &str, value: &str) -> Resul
     Ok(())
 }
 
-/// Replaces the aliases of messages and timers by their IDs.
-pub(crate) fn resolve_aliases(spec: &mut BoardSpec, lab: &dyn Lab) {
-    let to_id = |kind, word: &mut String| *word = lab.names().id_for_alias(kind, word).to_owned();
+/// Replaces the former names of messages and timers by the current ones.
+pub(crate) fn update_names(spec: &mut BoardSpec, lab: &dyn Lab) {
+    let to_id = |kind, word: &mut String| *word = lab.names().current_id(kind, word).to_owned();
     spec.only.iter_mut().chain(&mut spec.except).for_each(|kind| to_id(NameKind::Message, kind));
     spec.timers.iter_mut().for_each(|timer| to_id(NameKind::Timer, timer));
 }

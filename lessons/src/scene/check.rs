@@ -168,15 +168,15 @@ impl<'a> SceneChecker<'a> {
                 }
 
                 for kind in spec.dashed_kinds.iter().chain(spec.labels.iter().map(|label| &label.kind)) {
-                    let kind = playback.lab().names().id_for_alias(NameKind::Message, kind);
+                    let kind = playback.lab().names().current_id(NameKind::Message, kind);
                     reasons.extend(known.check_name(LabNameCategory::MessageType, kind).err());
                 }
                 for fact in spec.cut.iter().chain(spec.notes.iter().map(|note| &note.kind)) {
-                    let fact = playback.lab().names().id_for_alias(NameKind::Fact, fact);
+                    let fact = playback.lab().names().current_id(NameKind::Fact, fact);
                     reasons.extend(known.check_name(LabNameCategory::TraceFact, fact).err());
                 }
                 for (_, role) in &spec.role_bars {
-                    let role = playback.lab().names().id_for_alias(NameKind::Role, role);
+                    let role = playback.lab().names().current_id(NameKind::Role, role);
                     reasons.extend(known.check_name(LabNameCategory::Role, role).err());
                 }
                 let actors = spec.captions.iter().map(|(actor, _)| actor).chain(&spec.receivers);

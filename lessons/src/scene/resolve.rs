@@ -275,10 +275,10 @@ impl Resolution {
     }
 }
 
-/// Sets a figure's first event, and replaces the aliases in it by IDs.
+/// Sets a figure's first event, and updates any former names in it.
 fn fit_to_run(figure: &mut Figure, since: EventId, playback: &Playback) {
     let names = playback.lab().names();
-    let to_id = |kind, word: &mut String| *word = names.id_for_alias(kind, word).to_owned();
+    let to_id = |kind, word: &mut String| *word = names.current_id(kind, word).to_owned();
     match &mut figure.content {
         FigureContent::Messages(spec) => {
             spec.since = since;
@@ -296,7 +296,7 @@ fn fit_to_run(figure: &mut Figure, since: EventId, playback: &Playback) {
         FigureContent::Panel(spec) => spec.since = since,
         FigureContent::Moves(spec) => {
             spec.since = since;
-            run::on_demand::call(|| super::board::resolve_aliases(spec, playback.lab()));
+            run::on_demand::call(|| super::board::update_names(spec, playback.lab()));
         }
         FigureContent::Cluster(_) | FigureContent::Code(_) | FigureContent::Orders { .. } => {}
     }

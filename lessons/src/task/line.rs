@@ -13,7 +13,7 @@ const MAX_WORDS_WITH_CHOICES: usize = 3;
 /// Where a label shows a word's choices.
 const PLACEHOLDER: &str = "{}";
 /// The commands that may contain a `|` of their own.
-const PARTITION_KEYWORDS: [&str; 4] = ["partition", "cut", "reconnect", "mend"];
+const PARTITION_KEYWORDS: [&str; 2] = ["partition", "reconnect"];
 
 /// One control of a `controls:` line.
 #[derive(Clone, Debug, PartialEq)]
@@ -86,8 +86,10 @@ impl ControlLine {
     }
 
     fn parse(text: &str) -> Result<Self, String> {
-        let is_partition =
-            text.split_whitespace().next().is_some_and(|word| PARTITION_KEYWORDS.contains(&word));
+        let is_partition = text
+            .split_whitespace()
+            .next()
+            .is_some_and(|word| PARTITION_KEYWORDS.contains(&sim::names::current_keyword(word)));
         let (label, commands) = match text.split_once('|') {
             Some((label, commands)) if !is_partition => (label.trim(), commands.trim()),
             _ => ("", text),

@@ -53,7 +53,7 @@ impl Control {
             };
 
             offers.push(Offer { name, actions, availability });
-            let repair = repair.map(|command| Offer::of_command(&command, playback));
+            let repair = repair.map(|command| Offer::of_command(&command));
             repairs.extend(repair.filter(|offer| !repairs.contains(offer)));
         }
         Self { phrases: line.phrases, choices: line.choices, offers, repairs }
@@ -65,8 +65,8 @@ impl Control {
 }
 
 impl Offer {
-    fn of_command(command: &Command, playback: &Playback) -> Self {
-        let text = playback.lab().names().format_with_aliases(command);
+    fn of_command(command: &Command) -> Self {
+        let text = command.to_string();
         let name = sim::kit::capitalized(&text);
         Self {
             name,
@@ -77,10 +77,10 @@ impl Offer {
 }
 
 impl StepAction {
-    /// The simulator's command that this action issues, with the aliases of the run's lab resolved.
+    /// The simulator's command that this action issues, with current names.
     pub fn command_in(&self, playback: &Playback) -> Option<Command> {
         let mut command = self.command()?.clone();
-        playback.lab().names().resolve_aliases(&mut command);
+        playback.lab().names().update_names(&mut command);
         Some(command)
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! - `LAB.txt` has examples of every kind of sentence, with real values, so that a reviewer can read them. `UPDATE=1` rewrites it.
 //! - `LAB.goals.txt` has examples of the texts that goals can match, in their released wording: field values, table entries, the
-//!   values of facts and the labels of operations. Each must still occur, unchanged or through a `Name::reworded` entry. Write this
+//!   values of facts and the labels of operations. Each must still occur, unchanged or through the table of former names. Write this
 //!   file with `RECORD_GOALS=1` only for a new lab or a new revision. That keeps the examples that still occur.
 //!
 //! The sample has one run per pothole, switch and choice.
@@ -328,7 +328,7 @@ impl LabTextSample {
     }
 
     /// Returns the new content of `LAB.goals.txt`. Recorded examples that still occur keep their released wording, so that the
-    /// `Name::reworded` entries stay tested. Only the sources that are left with no example are sampled again.
+    /// former wordings stay tested. Only the sources that are left with no example are sampled again.
     fn refreshed_goal_texts(&self, names: DisplayNames, recorded: &str) -> String {
         let mut examples = TextExamplesBySource::default();
         for (source, old) in recorded.lines().filter_map(|line| line.split_once('\t')) {
@@ -355,7 +355,7 @@ impl LabTextSample {
         let is_lost = |(source, old): &(&str, &str)| !self.generates(names, source, old);
         let lost = recorded.lines().filter_map(|line| line.split_once('\t')).filter(is_lost);
         lost.map(|(source, old)| {
-            format!("a goal can no longer match “{old}” in {source}: keep it, or add a Name::reworded")
+            format!("a goal can no longer match “{old}” in {source}: keep it, or add its former wording to former.tsv")
         })
         .collect()
     }
@@ -364,11 +364,10 @@ impl LabTextSample {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim::names::Name;
 
     #[test]
     fn a_goal_text_is_lost_unless_it_occurs_in_some_wording_in_the_same_place() {
-        const REWORDED: DisplayNames = DisplayNames::new(&[Name::reworded("lock {}", "token {}")]);
+        const REWORDED: DisplayNames = DisplayNames::new(&[]).of_lab("lock");
         let mut sample = LabTextSample::default();
         sample.add_lesson_goal_text("field lock", "token 1");
         sample.add_lesson_goal_text("field holder", "free");
@@ -376,7 +375,9 @@ mod tests {
         assert_eq!(lost(REWORDED, "field lock\tlock 1\nfield holder\tfree\n"), [""; 0]);
         assert_eq!(
             lost(DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, "field lock\tlock 1\nfield holder\tfree\n"),
-            ["a goal can no longer match “lock 1” in field lock: keep it, or add a Name::reworded"]
+            [
+                "a goal can no longer match “lock 1” in field lock: keep it, or add its former wording to former.tsv"
+            ]
         );
         for recorded in ["field lock\tlock 2", "field lock\tfree", "field gone\tfree"] {
             assert_eq!(lost(REWORDED, recorded).len(), 1, "{recorded}");

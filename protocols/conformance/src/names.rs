@@ -1,12 +1,11 @@
-//! Checks a lab's table of names: every ID has an entry, every entry has an ID, and no alias is ambiguous.
+//! Checks a lab's table of names: every ID has an entry, every entry has an ID, and no former name is used again.
 
 use std::collections::BTreeSet;
 
 use sim::Lab;
-use sim::command::{KERNEL_COMMAND_IDS, command_id_for_alias};
 use sim::lab::InvariantMode;
 use sim::lab::parameter::ParameterKind as SettingKind;
-use sim::names::{DisplayNames, Name, NameKind};
+use sim::names::{DisplayNames, FormerName, NameKind, former_names};
 
 /// The maximum length of a violation's display name, in characters, so that it fits in the window's header.
 const MAX_VIOLATION_NAME_CHARS: usize = 36;
@@ -48,14 +47,11 @@ pub(crate) fn find_display_name_problems(
         {
             problems.push(format!("{kind:?} “{id}” does not exist"));
         }
-        if !listed.insert((kind, id)) && kind != NameKind::RewordedText {
+        if !listed.insert((kind, id)) {
             problems.push(format!("{kind:?} “{id}” is listed twice"));
         }
     }
-    let all: BTreeSet<&(NameKind, String)> = declared.iter().chain(observed_ids).collect();
-    for (kind, id) in &all {
-        problems.extend(names.get(*kind, id).and_then(|name| find_alias_problem(names, name, &all)));
-    }
+    problems.extend(find_former_name_problems(lab.about().id, names));
     problems.extend(find_missing_display_texts(lab, names));
     problems
 }
@@ -84,29 +80,18 @@ fn ids_declared_by_lab(lab: &dyn Lab) -> BTreeSet<(NameKind, String)> {
     ids
 }
 
-fn find_alias_problem(
-    names: DisplayNames,
-    name: &Name,
-    ids: &BTreeSet<&(NameKind, String)>,
-) -> Option<String> {
-    let (kind, id, alias) = (name.kind(), name.id(), name.user_facing_alias()?);
-    let (as_id, resolves) = match id.split_once('=').filter(|_| kind == NameKind::Choice) {
-        Some((setting, value)) => {
-            (format!("{setting}={alias}"), names.choice_id_for_alias(setting, alias) == value)
+/// Checks the lab's rows in the table of former names against the IDs that the lab has.
+fn find_former_name_problems(lab: &str, names: DisplayNames) -> Vec<String> {
+    let has = |kind, id| names.lab_specific_names().iter().any(|name| name.kind() == kind && name.id() == id);
+    let problem = |row: &FormerName| {
+        let FormerName { kind, former, current, .. } = *row;
+        let kind = kind?;
+        if names.get(kind, current).is_none() {
+            return Some(format!("{kind:?} “{former}” was renamed to “{current}”, which does not exist"));
         }
-        None => (alias.to_owned(), names.id_for_alias(kind, alias) == id),
+        has(kind, former).then(|| format!("{kind:?} “{former}” is a former name, so it cannot be used again"))
     };
-    let is_reserved = match kind {
-        NameKind::LabCommand => KERNEL_COMMAND_IDS.contains(&command_id_for_alias(alias)),
-        NameKind::Guarantee => {
-            !run::verdict::guarantees::describe_standard_guarantee(alias).definition.is_empty()
-        }
-        _ => false,
-    };
-    let is_one_word = alias.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte));
-    let is_ambiguous = !resolves || is_reserved || ids.contains(&(kind, as_id));
-    (is_ambiguous || !is_one_word)
-        .then(|| format!("{kind:?} “{id}”: the alias “{alias}” is taken, or is not one word"))
+    former_names(lab).filter_map(problem).collect()
 }
 
 fn find_missing_display_texts(lab: &dyn Lab, names: DisplayNames) -> Vec<String> {
@@ -135,6 +120,7 @@ fn find_missing_display_texts(lab: &dyn Lab, names: DisplayNames) -> Vec<String>
 #[cfg(test)]
 mod tests {
     use super::*;
+    use sim::names::Name;
 
     /// The problems of the lock lab's names without the entry `removed`, and with the entries `added`.
     fn problems_after(
@@ -157,8 +143,11 @@ mod tests {
 
     #[test]
     fn a_missing_name_is_reported() {
-        assert_eq!(problems_after(None, &[], &[(NameKind::Fact, "gives")]), [""; 0]);
-        assert_eq!(problems_after(Some((NameKind::Setting, "ttl")), &[], &[]), ["Setting “ttl” has no name"]);
+        assert_eq!(problems_after(None, &[], &[(NameKind::Fact, "granted")]), [""; 0]);
+        assert_eq!(
+            problems_after(Some((NameKind::Setting, "lock_delay")), &[], &[]),
+            ["Setting “lock_delay” has no name"]
+        );
         assert_eq!(problems_after(None, &[], &[(NameKind::Fact, "new")]), ["Fact “new” has no name"]);
     }
 
@@ -167,29 +156,22 @@ mod tests {
         assert_eq!(problems_with(Name::setting("gone", "Gone")), ["Setting “gone” does not exist"]);
         assert_eq!(problems_with(Name::coverage("gone", "Gone")), ["Guarantee “gone” does not exist"]);
         assert_eq!(
-            problems_after(None, &[Name::setting("ttl", "TTL")], &[]),
-            ["Setting “ttl” is listed twice"]
+            problems_after(None, &[Name::setting("lock_ttl", "TTL")], &[]),
+            ["Setting “lock_ttl” is listed twice"]
         );
         assert_eq!(problems_with(Name::guarantee("linearizable", "Linearizability", "Stale read")), [""; 0]);
     }
 
     #[test]
-    fn an_ambiguous_alias_is_reported() {
-        for name in [
-            Name::setting("edit", "Another setting's ID").with_alias("lock_delay"),
-            Name::setting("edit", "Another setting's alias").with_alias("lock_ttl"),
-            Name::setting("edit", "Two words").with_alias("edit time"),
-            Name::choice("store=blind", "Another choice's ID").with_alias("token"),
-            Name::choice("store=blind", "Another choice's alias").with_alias("fencing"),
-            Name::command("put", "A kernel command", "{who} writes").with_alias("crash"),
-            Name::command("put", "A kernel command's alias", "{who} writes").with_alias("partition"),
-            Name::guarantee("a-lease-lasts", "A standard guarantee", "Two holders")
-                .with_alias("linearizable"),
-        ] {
-            let (kind, id, alias) = (name.kind(), name.id(), name.user_facing_alias().unwrap());
-            let expected = format!("{kind:?} “{id}”: the alias “{alias}” is taken, or is not one word");
-            assert_eq!(problems_with(name), [expected], "{}", name.title());
-        }
+    fn a_former_name_that_is_reused_or_leads_nowhere_is_reported() {
+        assert_eq!(
+            problems_with(Name::fact("gives", "A new fact")),
+            ["Fact “gives” is a former name, so it cannot be used again"]
+        );
+        assert_eq!(
+            problems_after(Some((NameKind::Fact, "granted")), &[], &[]),
+            ["Fact “gives” was renamed to “granted”, which does not exist"]
+        );
     }
 
     #[test]
@@ -199,10 +181,14 @@ mod tests {
             ["“durable_leases” needs a heading for off and one for on"]
         );
         let too_long = "Two clients held the lock at the same time";
-        for name in
-            [Name::coverage("a-lease-lasts", "Lease"), Name::guarantee("a-lease-lasts", "Lease", too_long)]
-        {
-            assert_eq!(problems_with(name), ["“a-lease-lasts” needs a violation of at most 36 characters"]);
+        for name in [
+            Name::coverage("mutual-exclusion", "Lease"),
+            Name::guarantee("mutual-exclusion", "Lease", too_long),
+        ] {
+            assert_eq!(
+                problems_with(name),
+                ["“mutual-exclusion” needs a violation of at most 36 characters"]
+            );
         }
     }
 }

@@ -22,7 +22,7 @@ pub struct FinishedRun {
 
 /// The lab's default parameters, changed by assignments such as `nodes=3`.
 pub fn parameters_with_overrides(lab: &dyn Lab, assignments: &[&str]) -> Parameters {
-    let mut parameters = Parameters::defaults(lab.parameters()).with_name_aliases(lab.names());
+    let mut parameters = Parameters::defaults(lab.parameters()).with_names(lab.names());
     for assignment in assignments {
         parameters.assign(assignment).unwrap();
     }

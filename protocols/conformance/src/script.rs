@@ -80,8 +80,7 @@ pub struct ScriptRunner {
 
 impl ScriptRunner {
     fn start_cluster(config: ScriptConfig, arguments: &[&str], suppresses_output: bool) -> Self {
-        let mut parameters =
-            Parameters::defaults(config.lab.parameters()).with_name_aliases(config.lab.names());
+        let mut parameters = Parameters::defaults(config.lab.parameters()).with_names(config.lab.names());
         parameters.set(config.cluster_size_parameter, arguments[0]).unwrap();
         for assignment in config.default_setting_overrides.iter().chain(&arguments[1..]) {
             parameters.assign(assignment).unwrap_or_else(|e| panic!("{assignment}: {e}"));

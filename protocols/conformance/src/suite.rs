@@ -138,7 +138,7 @@ pub fn assert_planted_bugs_are_detected(lab: &'static dyn Lab, golden_folder: Go
             if names.iter().any(|name| pothole.breaks.contains(name)) {
                 let blame = &result.violations[0];
                 assert!(blame.blame.contains(pothole.title), "{}", blame.blame);
-                let option = format!("--set {}", lab.names().format_setting_with_aliases(pothole.set));
+                let option = format!("--set {}", pothole.set);
                 assert!(blame.replay.contains(&option), "{}", blame.replay);
                 first = Some(first.map_or(seed, |first| first.min(seed)));
             }
@@ -344,7 +344,14 @@ pub fn assert_extreme_settings_safe(lab: &'static dyn Lab) {
         let set: Vec<&str> = all.iter().map(|ends| ends[pick.min(ends.len() - 1)].as_str()).collect();
         holds(&set, select_by_test_depth(100, 400));
     }
-    let still = ["latency_min=0s", "latency_max=0s", "sync_min=0s", "sync_max=0s", "work=0s", "think=1ms"];
+    let still = [
+        "latency_min=0s",
+        "latency_max=0s",
+        "sync_min=0s",
+        "sync_max=0s",
+        "processing_time=0s",
+        "think_time=1ms",
+    ];
     let known = |set: &&str| lab.parameters().iter().any(|it| set.split('=').next() == Some(it.id));
     let still: Vec<&str> = still.into_iter().filter(known).collect();
     holds(&still, select_by_test_depth(100, 1_000));

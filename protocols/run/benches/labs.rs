@@ -15,18 +15,26 @@ fn main() {
 fn loads(lab_id: &str) -> &'static [&'static str] {
     match lab_id {
         "blocks" => &["clients=12 block_time=100ms"],
-        "documents" => &["nodes=8 think=20ms"],
-        "dynamo" => &["clients=12 think=20ms", "clients=12 think=20ms quorum=strict read_repair=before"],
+        "documents" => &["nodes=8 think_time=20ms"],
+        "dynamo" => {
+            &["clients=12 think_time=20ms", "clients=12 think_time=20ms quorum=strict read_repair=before"]
+        }
         "functions" => &["clients=8 period=60ms instances=24"],
-        "jobs" => &["clients=12 think=20ms workers=4"],
-        "log" => &["partitions=3 think=20ms"],
-        "pbft" => &["clients=8 think=20ms signatures=tags", "clients=8 think=20ms signatures=ed25519"],
-        "raft" => &["clients=12 think=20ms reads=index", "clients=12 think=20ms reads=lease"],
-        "resilience" => &["services=6 clients=8 devices=100 work=10ms front_work=1ms store_work=10ms"],
+        "jobs" => &["clients=12 think_time=20ms workers=4"],
+        "log" => &["partitions=3 think_time=20ms"],
+        "pbft" => {
+            &["clients=8 think_time=20ms signatures=tags", "clients=8 think_time=20ms signatures=ed25519"]
+        }
+        "raft" => &["clients=12 think_time=20ms reads=index", "clients=12 think_time=20ms reads=lease"],
+        "resilience" => {
+            &["services=6 clients=8 devices=100 service_time=10ms front_time=1ms store_time=10ms"]
+        }
         "scale" => &["nodes=5 clients=24"],
-        "training" => &["clients=12 think=20ms", "clients=12 think=20ms exchange=server staleness=2"],
-        "yours" => &["nodes=5 clients=10 think=20ms"],
-        _ => &["clients=12 think=20ms"],
+        "training" => {
+            &["clients=12 think_time=20ms", "clients=12 think_time=20ms exchange=server staleness=2"]
+        }
+        "yours" => &["nodes=5 clients=10 think_time=20ms"],
+        _ => &["clients=12 think_time=20ms"],
     }
 }
 

@@ -32,7 +32,7 @@ fn run_of(lab: &str) -> Run {
     let (lab, settings): (&'static dyn sim::Lab, &[&str]) = match lab {
         "notebook" => (&support::LAB, &["nodes=5", "clients=20"]),
         "raft" => (raft(), &[]),
-        _ => (raft(), &["clients=12", "think=20ms", "keys=16"]),
+        _ => (raft(), &["clients=12", "think_time=20ms", "keys=16"]),
     };
     let mut run = Run::new(lab);
     for set in settings {

@@ -8,7 +8,8 @@ use sim::trace::timeline_data::OperationOutcome;
 
 /// The IDs of the measures for which higher values are better in every lab. A lab marks its own such measures with
 /// [`Name::higher_is_better`].
-const HIGHER_IS_BETTER_MEASURES: &[&str] = &["answered", "availability", "committed", "goodput", "snapshots"];
+const HIGHER_IS_BETTER_MEASURES: &[&str] =
+    &["throughput", "availability", "committed", "goodput", "snapshots"];
 
 /// The minimum number of responses needed to report each percentile. With fewer, the percentile would just be the
 /// maximum.

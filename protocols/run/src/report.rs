@@ -23,7 +23,7 @@ use sim::view::ActorView;
 use std::borrow::Cow;
 
 /// The schema version of the JSON documents.
-pub const JSON_SCHEMA_VERSION: u32 = 1;
+pub const JSON_SCHEMA_VERSION: u32 = 2;
 /// The default budget of checker steps at the end of a run.
 pub const DEFAULT_CHECKER_STEP_BUDGET: u64 = 20_000_000;
 /// The maximum number of events simulated before the new history is passed to the checkers. It is small enough that the new
@@ -390,7 +390,7 @@ impl RunExecution {
         let clients = view.actors.iter().filter(|actor| actor.id.is_client());
         let told = clients.filter_map(|client| {
             let operation = responses::last_answered_operation(&self.trace, client.id)?;
-            let (event, response) = responses::last_response(&self.trace, self.run.lab().names(), operation)?;
+            let (event, response) = responses::last_response(&self.trace, operation)?;
             Some(LastClientResponse {
                 client: client.id.to_string(),
                 answer: response.with_request(operation),
@@ -630,7 +630,7 @@ pub struct FinalClusterState {
     /// The nodes that believe they are leaders. Empty if the lab has no such role.
     pub leaders: Vec<SelfDeclaredLeader>,
     /// The last response that each client received.
-    #[serde(rename = "told")]
+    #[serde(rename = "last_responses")]
     pub last_responses: Vec<LastClientResponse>,
 }
 

@@ -42,7 +42,7 @@ impl Run {
     pub fn new(lab: &'static dyn Lab) -> Self {
         Self {
             lab,
-            parameters: Parameters::defaults(lab.parameters()).with_name_aliases(lab.names()),
+            parameters: Parameters::defaults(lab.parameters()).with_names(lab.names()),
             seed: 1,
             chaos: ChaosLevel::None,
             end: Time(30_000_000_000),
@@ -112,11 +112,11 @@ impl Run {
         self.commands.retain(|timed| self.lab.check(&timed.command, &self.parameters).is_ok());
     }
 
-    /// Replaces the user-facing names (aliases) in the run's commands with their stable IDs, such as `planned-restart` with
-    /// `refresh`. Call this after adding commands that a user typed.
-    pub fn resolve_command_aliases(&mut self) {
+    /// Replaces any former names in the run's commands by the current ones, such as `cut` by `partition`.
+    /// Call this after adding commands that a user typed.
+    pub fn update_command_names(&mut self) {
         let names = self.lab.names();
-        self.commands.iter_mut().for_each(|timed| names.resolve_aliases(&mut timed.command));
+        self.commands.iter_mut().for_each(|timed| names.update_names(&mut timed.command));
     }
 
     /// Sorts the commands into execution order. Commands at the same moment keep their relative order.
@@ -126,8 +126,11 @@ impl Run {
 }
 
 /// Whether two labs are the same. Their IDs do not settle that, because all the labs that assignments define share one.
+/// A saved run has a copy of its lab's definition, which may use former names.
 pub fn is_same_lab(one: &dyn Lab, other: &dyn Lab) -> bool {
-    one.about().id == other.about().id && one.definition() == other.definition()
+    let updated = |lab: &dyn Lab| lab.definition().map(|text| lab.names().update_definition(text));
+    one.about().id == other.about().id
+        && (one.definition() == other.definition() || updated(one) == updated(other))
 }
 
 /// Validates a command that someone is adding to a run. This is stricter than [`Lab::check`], which stored runs have to pass.

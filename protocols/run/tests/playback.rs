@@ -96,8 +96,8 @@ const COMMANDS: &[&str] = &[
     "crash n1",
     "crash n1 keep 0",
     "restart n1",
-    "cut n1 | n2 n3",
-    "mend",
+    "partition n1 | n2 n3",
+    "reconnect",
     "pause n1 for 50ms",
     "drop next 2 n1→c1",
     "deliver n1→c1",
@@ -110,7 +110,7 @@ const COMMANDS: &[&str] = &[
     "slow n1 5x for 100ms",
     "clock n1 drift 200ppm",
     "duplicate c1→n1",
-    "redraw 5",
+    "reseed 5",
 ];
 const SETTINGS: &[&str] = &["nodes=2", "clients=4", "loss=500", "ack_early=on", "ack_early=off"];
 
@@ -311,14 +311,14 @@ fn undone_edits_stay_as_one_branch_until_redone() {
 #[test]
 fn an_enabled_pothole_is_blamed_before_a_disabled_one() {
     let mut run = Run::new(catalog::lab("snapshot").unwrap());
-    for set in ["just_ask=on", "load=off", "latency_min=20ms", "latency_max=20ms"] {
+    for set in ["no_markers=on", "load=off", "latency_min=20ms", "latency_max=20ms"] {
         run.parameters.assign(set).unwrap();
     }
-    let late = ["1ms set just_ask=off", "1ms set late_markers=on", "10ms snapshot c1 at n1"];
-    let asked = ["10ms snapshot c1 at n1", "900ms set late_markers=on", "900ms set just_ask=off"];
+    let late = ["1ms set no_markers=off", "1ms set late_markers=on", "10ms snapshot c1 at n1"];
+    let asked = ["10ms snapshot c1 at n1", "900ms set late_markers=on", "900ms set no_markers=off"];
     for (commands, send, blamed) in [
         (late, "10ms send c2 20 from n1 to n2", "late_markers"),
-        (asked, "10ms send c2 20 from n2 to n1", "just_ask"),
+        (asked, "10ms send c2 20 from n2 to n1", "no_markers"),
     ] {
         let mut run = run.clone();
         let commands = commands.into_iter().chain([send]);
@@ -408,7 +408,7 @@ fn every_claimed_guarantee_is_checked() {
 fn why_leads_back_to_the_command() {
     let mut playback = Playback::new(short());
     playback.advance_to(Time::millis(500));
-    playback.issue_command(parse_command("cut n1 | n2 n3 c1 c2").unwrap()).unwrap();
+    playback.issue_command(parse_command("partition n1 | n2 n3 c1 c2").unwrap()).unwrap();
     playback.advance_to(Time::millis(1_000));
     let gave_up = playback.trace().events.iter().rposition(|record| {
         matches!(record.kind, sim::trace::EventKind::Timer(2)) && record.at > Time::millis(600)

@@ -66,15 +66,15 @@ macro_rules! default_pacing {
     };
     ($timer:ty, $settings:ty, $has_load:expr) => {
         const TIMERS: $crate::client::ClientTimers<$timer> = $crate::client::ClientTimers {
-            think: <$timer>::ClientNextRequest,
-            retry: <$timer>::ClientRetry,
-            give_up: <$timer>::ClientGiveUp,
+            think: <$timer>::Think,
+            retry: <$timer>::Retry,
+            give_up: <$timer>::GiveUp,
         };
 
         fn pace(settings: &$settings) -> $crate::client::RequestPacing {
             let has_load: fn(&$settings) -> bool = $has_load;
-            let think = has_load(settings).then_some(settings.think);
-            $crate::client::RequestPacing { think, give_up: settings.give_up }
+            let think = has_load(settings).then_some(settings.think_time);
+            $crate::client::RequestPacing { think, give_up: settings.client_deadline }
         }
     };
 }
@@ -220,8 +220,8 @@ impl<M: Requests> Client<M> {
         match (self.outstanding_request(), self.next_queued_request()) {
             (Some(open), _) => {
                 let format_request = format_request(&open.request);
-                view.add_field("asks", "request", &format_request, "asked");
-                view.add_field("waits", "waiting for", open.node, "asked");
+                view.add_field("request", "request", &format_request, "request-sent");
+                view.add_field("waiting-for", "waiting for", open.node, "request-sent");
                 view.subline = format!("Waiting for {}", open.node);
                 view.waiting = Some((format_request, format!("waiting for {}", open.node)));
             }

@@ -81,8 +81,8 @@ pub mod common {
         "The longest time that a disk takes to sync.",
     );
     /// The setting for how long a node takes to handle one event, such as a message or a timer.
-    pub const WORK: Parameter = Parameter::span(
-        "work",
+    pub const PROCESSING_TIME: Parameter = Parameter::span(
+        "processing_time",
         Span::micros(20),
         Span::ZERO,
         Span::secs(1),
@@ -95,8 +95,8 @@ pub mod common {
         "Clients send requests automatically, in addition to the ones that you send.",
     );
     /// A client's mean think time between a response and its next request.
-    pub const THINK: Parameter = Parameter::span(
-        "think",
+    pub const THINK_TIME: Parameter = Parameter::span(
+        "think_time",
         Span::millis(300),
         Span::millis(1),
         Span::secs(600),
@@ -120,8 +120,8 @@ pub mod common {
         "How long a client waits for a response before it retries.",
     );
     /// The deadline after which a client abandons a request.
-    pub const GIVE_UP: Parameter = Parameter::span(
-        "give_up",
+    pub const CLIENT_DEADLINE: Parameter = Parameter::span(
+        "client_deadline",
         Span::secs(3),
         Span::millis(10),
         Span::secs(600),

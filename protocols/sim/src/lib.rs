@@ -80,7 +80,7 @@
 //! | [`time`], [`ids`] | [`Time`] and [`Span`]; [`ActorId`] (`n1`, `c1`), [`MessageId`], [`OperationId`] and [`EventId`] |
 //! | [`protocol`](mod@protocol) | the traits that a protocol implements, the [`Event`]s that it handles, and a handler's [`Context`] |
 //! | [`command`] | the [`Command`]s that users, scripts, lessons and fault injection apply to a run, and their parser |
-//! | [`names`] | display titles and aliases for a lab's IDs |
+//! | [`names`] | the titles of a lab's IDs, and their former names |
 //! | [`whiteboard`], [`rules`] | the lab's picture; its rule card |
 //! | [`kit`] | helpers that labs share, such as common settings, the standard faults and metrics |
 //! | [`client`] | a client that sends requests, retries them and eventually gives up |

@@ -21,7 +21,6 @@ pub use std::collections::VecDeque;
 pub use std::sync::Arc;
 
 // These traits are imported only for their methods, so a lab can name its own enum `Message`.
-pub use crate::names::Reword as _;
 pub use crate::protocol::Message as _;
 pub use crate::trace::timeline_data::ToValue as _;
 pub use rand::RngExt as _;

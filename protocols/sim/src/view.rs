@@ -100,7 +100,7 @@ pub struct ActorView {
     pub written: u64,
     /// A description of the faults of the actor's disk, such as `10x slower, full`. Empty if there are none.
     pub disk: String,
-    /// The name of the actor's Byzantine behaviour, as set by the `lie` command. Empty if the actor is honest.
+    /// The name of the actor's Byzantine behaviour, as set by the `byzantine` command. Empty if the actor is honest.
     pub lies: String,
     /// Why it aborted, if it did.
     pub aborted: Option<AbortReason>,

@@ -33,8 +33,8 @@ fn every_class() -> Vec<FaultClass> {
         FaultClass::FullDisk,
         FaultClass::WipedDisk,
         FaultClass::Lies { limit: 1 },
-        FaultClass::Verb("add {node}"),
-        FaultClass::Verb("remove {node}"),
+        FaultClass::Verb { text: "add {node}", stream: 0x253f_f9d6_e52f_420f },
+        FaultClass::Verb { text: "remove {node}", stream: 0x2cd2_cd96_c741_7f3c },
     ]
 }
 
@@ -110,7 +110,7 @@ fn every_class_appears_and_no_seed_has_all() {
     let expected = [
         "crash",
         "restart",
-        "cut",
+        "partition",
         "cut one way",
         "link loss",
         "link duplicate",
@@ -126,7 +126,7 @@ fn every_class_appears_and_no_seed_has_all() {
         "disk fail",
         "disk full",
         "disk wipe",
-        "lie",
+        "byzantine",
         "add",
         "remove",
     ];
@@ -163,7 +163,7 @@ fn every_command_is_text_and_keeps_to_its_limits() {
             let of_kind = plan.iter().filter(|timed| kind(&timed.command) == word);
             of_kind.filter_map(|t| t.command.to_string().split(' ').nth(1).map(str::to_owned)).collect()
         };
-        let liars: BTreeSet<String> = struck("lie").into_iter().collect();
+        let liars: BTreeSet<String> = struck("byzantine").into_iter().collect();
         assert!(liars.len() <= 1, "more liars than promised: {liars:?}");
         assert!(struck("disk wipe").len() <= 1);
         let crashed: BTreeSet<String> = struck("crash").into_iter().collect();

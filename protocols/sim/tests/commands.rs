@@ -207,14 +207,14 @@ proptest! {
 #[test]
 fn the_grammar_reads_as_it_is_described() {
     let same = [
-        "cut n1 n2 | n3 n4 n5",
-        "cut n1 n2 | n3 n4 n5 for 3s",
-        "cut n1",
-        "cut n1→n3 for 3s",
-        "cut n1 n2 → n3",
-        "mend",
-        "mend n1 | n2 n3",
-        "mend n1→n3",
+        "partition n1 n2 | n3 n4 n5",
+        "partition n1 n2 | n3 n4 n5 for 3s",
+        "partition n1",
+        "partition n1→n3 for 3s",
+        "partition n1 n2 → n3",
+        "reconnect",
+        "reconnect n1 | n2 n3",
+        "reconnect n1→n3",
         "crash n1",
         "crash @leader keep 2 torn",
         "restart n1",
@@ -228,8 +228,8 @@ fn the_grammar_reads_as_it_is_described() {
         "disk n1 slow 10x for 2s",
         "disk n1 fail",
         "disk n1 wipe",
-        "lie n1 equivocate to n2 n3 for 2s",
-        "lie n1 off",
+        "byzantine n1 equivocate to n2 n3 for 2s",
+        "byzantine n1 off",
         "link n1→n2 delay 50ms loss 10% duplicate 2.5% reorder 0.25% bandwidth 10000 for 2s",
         "link n1-n2 loss 10%",
         "link all ok",
@@ -240,15 +240,15 @@ fn the_grammar_reads_as_it_is_described() {
         "delay n1→n3 by 50ms",
         "deliver n1→n3 append #2",
         "duplicate n1→n3",
-        "bend n1→n3 vote #2 how",
-        "bend n1→n3 how",
+        "tamper n1→n3 vote #2 how",
+        "tamper n1→n3 how",
         "hold n1→n2",
         "hold all",
         "release",
         "release n1→n2",
         "fire n2 election",
         "set reads=lease",
-        "redraw 17",
+        "reseed 17",
         "heal",
         "heal n1 n2 n3",
         "put c1 x=1",
@@ -257,14 +257,14 @@ fn the_grammar_reads_as_it_is_described() {
         "put c1 x=a->b|c",
         "site east n1 n2 c1",
         "apart east west south 30ms",
-        "cut east | west n5 for 43s",
+        "partition east | west n5 for 43s",
         "crash east keep 0",
         "link east→west loss 10%",
         "link east-west ok",
         "hold n1-east",
         "heal east",
         "crash @leader in east",
-        "cut @leader in east n2 | west",
+        "partition @leader in east n2 | west",
         "link n1-@leader in east ok",
         "hold @leader in east - n1",
         "drop @leader in east→n1 append",
@@ -276,13 +276,13 @@ fn the_grammar_reads_as_it_is_described() {
     }
     let otherwise = [
         ("  crash   n1 ", "crash n1"),
-        ("cut n1->n3", "cut n1→n3"),
-        ("cut n1|n2 n3", "cut n1 | n2 n3"),
+        ("partition n1->n3", "partition n1→n3"),
+        ("partition n1|n2 n3", "partition n1 | n2 n3"),
         ("deliver n1 → n3", "deliver n1→n3"),
         ("hold n1 - n2", "hold n1-n2"),
         ("link east->west ok", "link east→west ok"),
         ("hold n1 - @leader in east", "hold n1-@leader in east"),
-        ("bend n1→n3 vote #1 how", "bend n1→n3 vote how"),
+        ("tamper n1→n3 vote #1 how", "tamper n1→n3 vote how"),
         ("release all", "release"),
         ("pause n1 for 0.3s", "pause n1 for 300ms"),
         ("clock n1 drift 0.5ppm", "clock n1 drift 500ppb"),
@@ -292,10 +292,10 @@ fn the_grammar_reads_as_it_is_described() {
     for (text, written) in otherwise {
         assert_eq!(parse_command(text).unwrap_or_else(|why| panic!("{text}: {why}")).to_string(), written);
     }
-    let timed = parse_timed_command("off 1.5s+3 cut n1 n2 | n3").unwrap();
+    let timed = parse_timed_command("off 1.5s+3 partition n1 n2 | n3").unwrap();
     assert!(timed.disabled);
     assert_eq!(timed.at, RunPosition { at: Time::millis(1500), after: 3 });
-    assert_eq!(timed.to_string(), "off 1.5s+3 cut n1 n2 | n3");
+    assert_eq!(timed.to_string(), "off 1.5s+3 partition n1 n2 | n3");
 }
 
 #[test]
@@ -308,7 +308,7 @@ fn parse_errors_are_explained() {
         told("crash 1"),
         "crash: word 2, “1”, should be a node, client, role or site, such as n1, c1, @leader or east"
     );
-    for taken in ["n1", "c1", "n", "n1b", "all", "for", "cut", "east-1"] {
+    for taken in ["n1", "c1", "n", "n1b", "all", "for", "partition", "east-1"] {
         assert_eq!(
             told(&format!("site {taken} n1")),
             format!(
@@ -323,11 +323,11 @@ fn parse_errors_are_explained() {
     assert!(told("link n1→n2 loss 101%").contains("percentage"));
     assert!(matches!(parse_timed_command("crash n1"), Err(CommandError::Time(_))));
     let wrong = [
-        "cut",
-        "cut n1 |",
-        "cut n1 | for 3s",
-        "cut n1 → n2 | n3",
-        "mend n1 | n2 for 3s",
+        "partition",
+        "partition n1 |",
+        "partition n1 | for 3s",
+        "partition n1 → n2 | n3",
+        "reconnect n1 | n2 for 3s",
         "crash",
         "crash n1 n2",
         "crash n1 keep -1",
@@ -340,7 +340,7 @@ fn parse_errors_are_explained() {
         "clock n1 drift 51%",
         "clock n1 step 1s for 2s",
         "disk n1 wipe for 2s",
-        "lie n1",
+        "byzantine n1",
         "link all ok for 2s",
         "link all loss 0.001%",
         "drop n1",
@@ -348,7 +348,7 @@ fn parse_errors_are_explained() {
         "drop n1→n2 #0",
         "drop next n1→n2",
         "delay n1→n2",
-        "bend n1→n2",
+        "tamper n1→n2",
         "hold",
         "fire n1",
         "fire n1 a.b",
@@ -374,7 +374,7 @@ fn parse_errors_are_explained() {
         "crash @",
         "crash @a-b",
         "crash n0",
-        "cut n1-n2",
+        "partition n1-n2",
     ];
     for text in wrong {
         assert!(parse_command(text).is_err(), "{text}: {:?}", parse_command(text));
@@ -385,11 +385,11 @@ fn parse_errors_are_explained() {
 fn hostile_lengths_are_refused() {
     assert!(matches!(parse_command(&"x".repeat(20_000)), Err(CommandError::TooLong(_))));
     assert!(matches!(
-        parse_command(&format!("cut{}", " n1".repeat(1_001))),
+        parse_command(&format!("partition{}", " n1".repeat(1_001))),
         Err(CommandError::TooMany { .. })
     ));
     assert!(matches!(
-        parse_command(&format!("cut n1{}", "|n1".repeat(64))),
+        parse_command(&format!("partition n1{}", "|n1".repeat(64))),
         Err(CommandError::TooMany { .. })
     ));
     assert!(matches!(
@@ -399,14 +399,14 @@ fn hostile_lengths_are_refused() {
     assert!(parse_command(&format!("put c1 {}", "é".repeat(64))).is_ok());
     assert!(parse_command(&format!("put c1 {}", "é".repeat(65))).is_err());
     assert!(parse_command(&"→".repeat(5_000)).is_err());
-    assert!(parse_command(&format!("cut {}", "→".repeat(5_000))).is_err());
+    assert!(parse_command(&format!("partition {}", "→".repeat(5_000))).is_err());
 }
 
 /// Parsing random bytes and mutated commands must not panic, and accepted commands must round-trip.
 #[test]
 fn parsing_never_panics() {
     let words = [
-        "cut",
+        "partition",
         "n1",
         "c2",
         "@leader",
@@ -415,7 +415,7 @@ fn parsing_never_panics() {
         "->",
         "for",
         "3s",
-        "mend",
+        "reconnect",
         "crash",
         "keep",
         "torn",
@@ -438,11 +438,11 @@ fn parsing_never_panics() {
         "drop",
         "next",
         "by",
-        "bend",
+        "tamper",
         "set",
         "a=b",
         "=",
-        "redraw",
+        "reseed",
         "heal",
         "site",
         "apart",

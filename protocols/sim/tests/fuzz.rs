@@ -13,19 +13,19 @@ use support::puppet::Puppets;
 use support::{Run, setup};
 
 const COMMANDS: &[&str] = &[
-    "cut n1 n2 | n3 n4 n5 for 3s",
-    "cut n1→n3",
-    "mend n1 | n2 n3",
+    "partition n1 n2 | n3 n4 n5 for 3s",
+    "partition n1→n3",
+    "reconnect n1 | n2 n3",
     "crash @leader keep 2 torn",
     "slow n1 10x for 2s",
     "clock n1 step -1.5s",
     "clock n1 drift -50ppm for 2s",
     "disk n1 slow 10x for 2s",
-    "lie n1 equivocate to n2 n3 for 2s",
+    "byzantine n1 equivocate to n2 n3 for 2s",
     "link n1→n2 delay 50ms loss 10% duplicate 2.5% reorder 0.25% bandwidth 10000 for 2s",
     "drop next 3 n1→n3 append",
     "delay n1→n3 append #2 by 50ms",
-    "bend n1→n3 vote #2 how",
+    "tamper n1→n3 vote #2 how",
     "hold n1-n2",
     "fire n2 election",
     "set nodes=4",
@@ -33,12 +33,12 @@ const COMMANDS: &[&str] = &[
     "site east n1 n2 c1",
     "site west n3 n4 n5",
     "apart east west 30ms",
-    "cut east | west for 2ms",
+    "partition east | west for 2ms",
     "link east→west delay 5ms",
-    "lie east equivocate to west",
+    "byzantine east equivocate to west",
     "crash @leader in east",
     "say n1 n2 a",
-    "off 1.5s+3 cut n1 n2 | n3",
+    "off 1.5s+3 partition n1 n2 | n3",
     "1.5s+4294967295 toil n1 5ms x",
 ];
 
@@ -144,7 +144,7 @@ fn cuts_that_are_healed_in_part_do_not_multiply() {
     for at in 0..40 {
         let sides: Vec<String> =
             (0..64).map(|side| format!("n{} n{}", side % 5 + 1, (side * at) % 5 + 1)).collect();
-        commands.push(format!("{at}ms cut {}", sides.join(" | ")));
+        commands.push(format!("{at}ms partition {}", sides.join(" | ")));
         commands.push(format!("{at}ms heal n{}", at % 5 + 1));
     }
     let list: Vec<&str> = commands.iter().map(String::as_str).collect();

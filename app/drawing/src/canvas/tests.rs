@@ -105,7 +105,7 @@ fn faults_as_text() {
     let (mut view, story) = sample::broken_desk();
     view.in_flight[2].will_be_lost = true;
     let text = describe(&view, &story, &Selection::None);
-    assert!(text.contains("link n3-n5 cut n3→n5\n"), "{text}");
+    assert!(text.contains("link n3-n5 partition n3→n5\n"), "{text}");
     assert!(text.contains("append n3→n4 #1 held Leader\n"), "{text}");
     assert!(text.contains("ok n2→n3 #1 waits behind 0 Follower\n"), "{text}");
 }
@@ -480,7 +480,7 @@ fn pictures() {
 /// Renders the canvas, strip and timeline of a Raft run in which the leader is partitioned.
 #[test]
 fn a_real_run() {
-    let text = "potholes 1\nlab raft 1\nset nodes=5\nset clients=2\nseed 7\nchaos none\nfor 30s\nat 1.5s cut @leader\nat 2.2s crash n5\n";
+    let text = "potholes 1\nlab raft 1\nset nodes=5\nset clients=2\nseed 7\nchaos none\nfor 30s\nat 1.5s partition @leader\nat 2.2s crash n5\n";
     let opened = run::Run::parse(text, catalog::LABS).unwrap();
     let mut playback = run::Playback::new(opened.run);
     for ms in [1460, 1700, 2690] {
@@ -545,8 +545,8 @@ impl std::fmt::Display for NetworkGeometryDump<'_> {
             write!(f, "link {a}-{b}")?;
             match link.cut {
                 [true, true] => write!(f, " cut")?,
-                [true, false] => write!(f, " cut {a}→{b}")?,
-                [false, true] => write!(f, " cut {b}→{a}")?,
+                [true, false] => write!(f, " partition {a}→{b}")?,
+                [false, true] => write!(f, " partition {b}→{a}")?,
                 [false, false] => {}
             }
             match link.trouble {

@@ -15,4 +15,3 @@ pub(crate) mod chart_painter;
 pub(crate) mod line_style;
 pub(crate) mod scale;
 pub mod time_series;
-pub mod titles;

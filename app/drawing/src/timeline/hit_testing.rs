@@ -134,13 +134,8 @@ pub(super) fn add_accessible_names(
     for (rect, index) in hits.executed_command_flag_rects.iter().rev().take(MAX_ACCESSIBLE_ITEMS) {
         let Some(mark) = inputs.timeline.marks.get(*index) else { continue };
         let response = ui.interact(*rect, ui.scope_id().with(("mark", index)), Sense::CLICK);
-        response.widget_info(|| {
-            WidgetInfo::labeled(
-                Role::Button,
-                true,
-                format!("{} at {}", names.reformat_with_aliases(&mark.text), mark.at),
-            )
-        });
+        response
+            .widget_info(|| WidgetInfo::labeled(Role::Button, true, format!("{} at {}", mark.text, mark.at)));
         if response.clicked() {
             actions.push(Action::ShowEvent(mark.event));
             actions.push(Action::OpenWhy(mark.event));
@@ -173,15 +168,15 @@ fn show_command_tooltip(
     executed: &ExecutedCommand,
 ) {
     ui.label(theme::heading_text(command_heading(names, timeline, executed)));
-    ui.label(theme::secondary_text(ui, command_tooltip_details(names, executed)));
+    ui.label(theme::secondary_text(ui, command_tooltip_details(executed)));
 }
 
 /// The body of a command flag's tooltip: the command as it would be typed, when it ran, and whether the user or chaos mode issued
 /// it.
-fn command_tooltip_details(names: DisplayNames, executed: &ExecutedCommand) -> String {
+fn command_tooltip_details(executed: &ExecutedCommand) -> String {
     let by = if executed.by_chaos { "Injected by chaos mode" } else { "Issued" };
     let nothing = if executed.nothing_to_do { ", but had no effect" } else { "" };
-    format!("{}\n{by} at {}{nothing}", names.reformat_with_aliases(&executed.text), executed.at)
+    format!("{}\n{by} at {}{nothing}", executed.text, executed.at)
 }
 
 /// Describes an actor's state with a phrase that can follow "n1 is" in a tooltip, such as "down" or "paused".
@@ -261,7 +256,7 @@ pub(super) fn tooltip_heading_and_body(
         }
         HoverTarget::CommandMarker(index) => {
             let mark = story.marks.get(index)?;
-            Some((command_heading(names, story, mark), command_tooltip_details(names, mark)))
+            Some((command_heading(names, story, mark), command_tooltip_details(mark)))
         }
         HoverTarget::ActorStateAtTime(actor, at) => {
             let band = story.state_period_at(actor, at)?;

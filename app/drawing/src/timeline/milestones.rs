@@ -216,7 +216,7 @@ mod tests {
         }
         let marked = milestones.milestones_to_mark_between(Time::ZERO, end);
         let count = |id| marked.iter().find(|(name, _)| *name == id).map_or(0, |(_, seen)| seen.len());
-        assert!(count("generation") > 0 && count("answered") == 0);
+        assert!(count("generation") > 0 && count("response-received") == 0);
 
         playback = Playback::new(Run::new(catalog::lab("raft").unwrap()));
         milestones.update_from_trace(&playback);

@@ -466,7 +466,7 @@ impl<'a> TimelinePainter<'a> {
             // A flag names its target too, unless there are so many that it would crowd out others.
             let has_room = (shown.len() as f32) < self.room.width() / MIN_WIDTH_PER_FLAG_WITH_TARGET;
             let label = |mark: &ExecutedCommand| {
-                let word = self.lab_display_names.command_display_name(&mark.word);
+                let word = &*mark.word;
                 match mark.command.as_ref().filter(|_| has_room) {
                     Some(Command::Set { .. }) if mark.nothing_to_do => "setting unchanged".to_owned(),
                     Some(_) if mark.nothing_to_do => format!("{word} had no effect"),
@@ -809,9 +809,9 @@ mod tests {
     #[test]
     fn a_flag_names_the_target_of_its_command() {
         for (command, target) in [
-            ("cut n1 n2 n4 | n3", Some("n3")),
-            ("mend n1 | n2", Some("n1 | n2")),
-            ("cut east for 1s", Some("east")),
+            ("partition n1 n2 n4 | n3", Some("n3")),
+            ("reconnect n1 | n2", Some("n1 | n2")),
+            ("partition east for 1s", Some("east")),
             ("drop next 2 n1→* append", Some("n1→*")),
             ("heal", None),
         ] {

@@ -36,7 +36,7 @@ pub(super) fn single_line_label(item: &DiagramItem) -> String {
 /// Parses and validates a command. Returns the action that runs it, or the reason why it cannot run.
 fn parse_command_action(playback: &Playback, text: &str) -> Result<Action, String> {
     let mut command = sim::command::parse_command(text).map_err(|error| error.to_string())?;
-    playback.lab().names().resolve_aliases(&mut command);
+    playback.lab().names().update_names(&mut command);
     playback.validate_command(&command).map_err(|error| error.to_string())?;
     Ok(Action::Do(command))
 }

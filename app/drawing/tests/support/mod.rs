@@ -195,7 +195,7 @@ pub fn desk_story() -> TimelineData {
         let kind = if [545, 1040].contains(&sent) { 2 } else { 4 };
         scribe.round(n(1), &[n(2), n(3), n(4), n(5)], sent, kind, RoleCategory::Leader);
     }
-    scribe.mark(1600, "cut", "cut n1 | n2 n3 n4 n5");
+    scribe.mark(1600, "partition", "partition n1 | n2 n3 n4 n5");
     for sent in [1540, 1845, 2140, 2445] {
         scribe.lose(n(1), &[n(2), n(3), n(4), n(5)], sent, 4, RoleCategory::Leader);
     }
@@ -297,7 +297,7 @@ pub fn desk() -> (ClusterView, TimelineData) {
         ],
         broken: vec![ActiveFault {
             text: "n1 | n2 n3 n4 n5".into(),
-            verb: "mend",
+            verb: "reconnect",
             mend: Command::Reconnect(Some(Box::new(Command::Partition {
                 groups: vec![
                     vec![ActorSelector::Actor(n(1))],
@@ -351,7 +351,7 @@ pub fn broken_desk() -> (ClusterView, TimelineData) {
     });
     view.broken.push(ActiveFault {
         text: "n3→n5".into(),
-        verb: "mend",
+        verb: "reconnect",
         mend: Command::Reconnect(Some(Box::new(Command::PartitionOneWay {
             from: vec![ActorSelector::Actor(n(3))],
             to: vec![ActorSelector::Actor(n(5))],

@@ -163,7 +163,7 @@ impl FinishedRun {
             ));
         }
         let report = ClusterRunReport {
-            schema: 1,
+            schema: 2,
             workload: config.workload,
             nodes: config.nodes.len() as u64,
             seconds: duration_ns as f64 / 1e9,

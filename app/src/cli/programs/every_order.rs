@@ -10,13 +10,11 @@ use ::run::search::every_order::{
 };
 use args::every_order::EveryOrderArgs;
 use console::{CliError, Console, Table, one_line, truncate_for_error_message};
-use sim::Lab;
 use sim::command::parse_command;
 use sim::kit::pluralize;
 
 use super::external;
 use crate::cli::runs::{run_spec, story};
-use crate::cli::wording;
 use crate::cli::{EXIT_INCONCLUSIVE, EXIT_INVALID_REQUEST, EXIT_OK, EXIT_VIOLATION};
 
 /// What `--json` prints.
@@ -30,7 +28,6 @@ struct TimedDocument<'a> {
 /// Runs `potholes every-order` and returns the exit code.
 pub(crate) fn run_every_order_command(args: &EveryOrderArgs, out: &mut Console<'_>) -> Result<u8, CliError> {
     let run = run_spec::build_run_from_args(&args.what)?;
-    let lab = run.lab();
     let scope = scope_from_args(args, &run)?;
     let options = Options {
         goal: if args.outcomes { Goal::Guide } else { Goal::FirstFailure },
@@ -51,7 +48,7 @@ pub(crate) fn run_every_order_command(args: &EveryOrderArgs, out: &mut Console<'
     } else if document.answer == AnswerKind::Refused {
         out.print_error(&format!("potholes: {}", document.headline));
     } else {
-        out.print_line(&format_report(lab, &document))?;
+        out.print_line(&format_report(&document))?;
     }
 
     // Save only after printing, so that a write error does not lose the result of a long check.
@@ -106,18 +103,18 @@ fn format_progress(counts: &Counts) -> String {
     )
 }
 
-fn format_report(lab: &dyn Lab, document: &Document) -> String {
+fn format_report(document: &Document) -> String {
     let mut lines = vec![one_line(&document.headline)];
     lines.extend(document.summary.iter().flat_map(|summary| story::wrap("", summary)));
     lines.push(format!("\nScope: {}", one_line(&document.scope)));
 
     if let Some(failure) = &document.failure {
-        append_failure(lab, failure, &mut lines);
+        append_failure(failure, &mut lines);
     }
 
     let mut outcomes = Table::new();
     for outcome in document.outcomes.iter().flatten() {
-        outcomes.add_row(outcome_row(lab, outcome));
+        outcomes.add_row(outcome_row(outcome));
     }
     let heading = if document.has_every_outcome == Some(true) { "Outcomes" } else { "Outcomes found so far" };
     outcomes.append_to(&mut lines, &format!("{heading} (--json has a link to each)"));
@@ -131,8 +128,8 @@ fn format_report(lab: &dyn Lab, document: &Document) -> String {
     lines.join("\n")
 }
 
-fn append_failure(lab: &dyn Lab, failure: &FailureEntry, lines: &mut Vec<String>) {
-    let name = wording::guarantee_cli_name(lab, failure.guarantee);
+fn append_failure(failure: &FailureEntry, lines: &mut Vec<String>) {
+    let name = failure.guarantee;
     lines.push(format!("Guarantee: {} ({name})", one_line(&failure.title)));
     lines.extend(failure.sentence.iter().map(|sentence| format!("Violation: {}", one_line(sentence))));
 
@@ -146,9 +143,9 @@ fn append_failure(lab: &dyn Lab, failure: &FailureEntry, lines: &mut Vec<String>
 }
 
 /// A cell for each request, and then how the run ends.
-fn outcome_row(lab: &dyn Lab, outcome: &OutcomeEntry) -> Vec<String> {
+fn outcome_row(outcome: &OutcomeEntry) -> Vec<String> {
     let ending = match (outcome.ending, outcome.guarantee) {
-        (_, Some(guarantee)) => format!("violates {}", wording::guarantee_cli_name(lab, guarantee)),
+        (_, Some(guarantee)) => format!("violates {}", guarantee),
         (EndingKind::Stuck, _) => "stuck".to_owned(),
         (EndingKind::NeedsTimeout, _) => "stuck without another timeout".to_owned(),
         (EndingKind::Answered | EndingKind::Fails, _) => String::new(),

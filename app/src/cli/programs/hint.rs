@@ -38,7 +38,9 @@ pub(crate) fn run_hint_command(args: &HintArgs, out: &mut Console<'_>) -> Result
     let Some((run, harm)) = harm_in(given.clone(), out).or_else(|| harm_in(search(args, &given, out)?, out))
     else {
         match args.json {
-            true => out.print_json(&json!({ "schema": 1, "hints": null }))?,
+            true => {
+                out.print_json(&json!({ "schema": ::run::report::JSON_SCHEMA_VERSION, "hints": null }))?
+            }
             false => out.print_line("No violation was found, so there is nothing to give a hint about.")?,
         }
         return Ok(EXIT_OK);
@@ -51,7 +53,7 @@ pub(crate) fn run_hint_command(args: &HintArgs, out: &mut Console<'_>) -> Result
     };
     if args.json {
         let link = run.to_link(RunPosition::end_of(harm.at), None);
-        let mut document = json!({ "schema": 1, "headline": harm.sentence, "stage": stage.id(), "hints": hints, "link": link });
+        let mut document = json!({ "schema": ::run::report::JSON_SCHEMA_VERSION, "headline": harm.sentence, "stage": stage.id(), "hints": hints, "link": link });
         if !clues.is_empty() {
             document["clues"] = json!(clues);
         }

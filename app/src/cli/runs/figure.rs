@@ -8,7 +8,6 @@ use ::run::report::JSON_SCHEMA_VERSION;
 use actions::number_format::format_number;
 use console::{CliError, Console, Table, atomic_write, truncate_for_error_message};
 use drawing::canvas::labels::LabelCache;
-use drawing::plot::titles::CurveTitles;
 use drawing::raster::{self, ScreenshotOptions};
 use drawing::raster::{ImageFormat, TextAlternative};
 use drawing::theme::{self, Palette};
@@ -46,9 +45,8 @@ pub(crate) fn run_figure_command(args: &FigureArgs, out: &mut Console<'_>) -> Re
     });
     let curves = figures.computation().curves();
     if let (Some(path), Some(ending)) = (&args.output, ending) {
-        let (titles, sources) =
-            (CurveTitles::new(lab, figure, &curves), reference_curve_data_sources(lab, figure));
-        let (chart, sources) = titles.rename_curves_for_display(figure_chart(figure, &curves), &sources);
+        let chart = figure_chart(figure, &curves);
+        let sources = reference_curve_data_sources(lab, figure);
 
         let theme = if palette.dark { Theme::Dark } else { Theme::Light };
         let size = FIGURE_IMAGE_SIZE + Vec2::new(2.0 * FIGURE_MARGIN, LEGEND_HEIGHT + 2.0 * FIGURE_MARGIN);
@@ -195,7 +193,7 @@ fn format_reference_comparison(
     for pair in pairs {
         let value = |value: Option<f64>| value.map_or_else(|| "–".to_owned(), format_number);
         table.add_row([
-            &*lab.names().current_wording(&pair.curve),
+            &*pair.curve,
             &*pair.what,
             &value(pair.simulated),
             &value(pair.published),

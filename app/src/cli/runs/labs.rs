@@ -122,8 +122,7 @@ fn lab_json(lab: &dyn Lab, observed: &ObservedProtocolNames, panels: &[Panel]) -
     let mut entries = Vec::new();
     for (kind, word) in JSON_LABEL_BY_NAME_KIND {
         for id in lab_vocabulary_of_kind(lab, observed, kind) {
-            let alias = names.get(kind, id).and_then(Name::user_facing_alias);
-            entries.push(json!({ "kind": word, "id": id, "title": names.title(kind, id), "alias": alias }));
+            entries.push(json!({ "kind": word, "id": id, "title": names.title(kind, id), "alias": null }));
         }
     }
     document["names"] = entries.into();

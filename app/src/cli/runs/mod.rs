@@ -2,6 +2,7 @@
 
 pub(crate) mod check;
 pub(crate) mod figure;
+pub(crate) mod former_names;
 pub(crate) mod history;
 pub(crate) mod labs;
 pub(crate) mod run;

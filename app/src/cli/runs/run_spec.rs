@@ -84,7 +84,7 @@ pub(crate) fn build_run(options: &SimulationOptions, lab_or_source: &str) -> Res
     if !run.has_room_for_command(0) {
         return Err(CliError::from_display(::run::format::text_format::ParseRunErrorKind::TextTooLong));
     }
-    run.resolve_command_aliases();
+    run.update_command_names();
     run.sort_commands();
     ::run::moves::place_moves(&mut run);
     Ok(run)

@@ -7,7 +7,6 @@ use actions::{Action, Selection};
 use console::{CliError, Console, atomic_write, truncate_for_error_message};
 use drawing::raster::{self, ImageFormat, ScreenshotOptions};
 use eframe::egui::{Theme, Vec2};
-use sim::names::NameKind;
 use sim::{ActorId, RunPosition};
 use state::State;
 use state::learning::lesson::ActiveLesson;
@@ -87,10 +86,10 @@ fn start_comparison(state: &mut State, setting_or_lab_id: &str) -> Result<(), Cl
     Ok(())
 }
 
-/// Finds a tab by its ID, its alias or its title.
+/// Finds a tab by its ID or its title.
 fn find_tab_id(state: &State, tab_name: &str) -> Result<&'static str, CliError> {
-    let (names, tabs) = (state.lab().names(), state.view_tab_ids());
-    let by_id = tabs.iter().find(|id| **id == names.id_for_alias(NameKind::StatePanel, tab_name));
+    let tabs = state.view_tab_ids();
+    let by_id = tabs.iter().find(|id| **id == tab_name);
     by_id.copied().or_else(|| state.find_view(tab_name)).ok_or_else(|| {
         let titles: Vec<_> = tabs.iter().map(|id| state.view_title(id)).collect();
         let known = if titles.is_empty() {

@@ -49,7 +49,7 @@ pub(crate) fn run_violation_search(
     {
         base_run.end = DEFAULT_EXTERNAL_PROGRAM_RUN_DURATION;
     }
-    let guarantee = base_run.lab().names().id_for_alias(NameKind::Guarantee, &args.guarantee);
+    let guarantee = base_run.lab().names().current_id(NameKind::Guarantee, &args.guarantee);
     let goal = SearchGoal::parse(&base_run, guarantee).map_err(CliError::from_display)?;
     let (budget, time_limit) = parse_budget(&args.budget, &base_run)?;
     warn_if_idle(&base_run, out);
@@ -204,7 +204,7 @@ pub(crate) fn variation_from_args(args: &args::RunSelectionArgs, run: &Run) -> V
     let names = run.lab().names();
     let assigned =
         args.how.set.iter().flat_map(|list| list.split([',', ' '])).filter_map(|set| set.split('=').next());
-    Variation::around(run, &Vec::from_iter(assigned.map(|name| names.id_for_alias(NameKind::Setting, name))))
+    Variation::around(run, &Vec::from_iter(assigned.map(|name| names.current_id(NameKind::Setting, name))))
 }
 
 /// Warns if the run's clients send nothing by themselves, as in most assignments.
@@ -340,10 +340,7 @@ fn potholes_to_enable_table(base_run: &Run, goal: SearchGoal) -> Table {
     let mut table = Table::new();
     if !known.iter().any(|pothole| relevant_potholes::is_pothole_enabled(base_run, pothole)) {
         for pothole in known {
-            table.add_row([
-                pothole.title,
-                &format!("--set {}", base_run.lab().names().format_setting_with_aliases(pothole.set)),
-            ]);
+            table.add_row([pothole.title, &format!("--set {}", pothole.set)]);
         }
     }
     table
@@ -367,7 +364,7 @@ fn format_failure(
     lines.push(format!(
         "\nGuarantee: {} ({})",
         guarantees::describe_violated(lab, id, &violation.sentence).title,
-        wording::guarantee_cli_name(lab, id)
+        id
     ));
     lines.extend(story::offer_of_hints(run, story));
     let mut steps = Table::new();
@@ -375,7 +372,7 @@ fn format_failure(
         steps.add_row([
             timed.at.to_string(),
             capitalized(&names.describe_command(&timed.command)),
-            names.format_with_aliases(&timed.command),
+            timed.command.to_string(),
         ]);
     }
     if steps.is_empty() {

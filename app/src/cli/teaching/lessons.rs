@@ -124,7 +124,7 @@ fn check_and_report_lessons(names: &[String], json: bool, out: &mut Console<'_>)
             };
             let reasons: Vec<&str> = errors.iter().map(|errors| errors.reason.as_str()).collect();
             let document = json!({
-                "schema": 1,
+                "schema": ::run::report::JSON_SCHEMA_VERSION,
                 "lesson": name,
                 "holds": errors.is_empty(),
                 "steps": lesson_step_count,

@@ -46,7 +46,7 @@ impl AlertsAlreadyShown {
         let mut failed = playback.incomplete_commands();
         failed.retain(|it| it.status != IncompleteStatus::Unfinished && !self.failed_commands.contains(it));
         if let Some(last) = failed.last() {
-            let command = playback.lab().names().reformat_with_aliases(&last.issued.command);
+            let command = last.issued.command.to_string();
             toasts.show_message(format!("“{command}” {}", last.describe()));
         }
         self.failed_commands.extend(failed);

@@ -123,7 +123,7 @@ pub fn derive_compared_run(run: &Run, variation: &ComparisonVariation) -> Result
                 assign_throughout(&mut other, part)?;
             }
             if other == *run {
-                let assignment = run.lab().names().format_setting_with_aliases(assignment);
+                let assignment = assignment.to_owned();
                 return Err(format!("This run already uses {assignment}, so there is nothing to compare"));
             }
             Ok((other, 0))
@@ -165,8 +165,8 @@ pub fn compared_run_title(variation: &ComparisonVariation, variant_lab: &'static
             let names = variant_lab.names();
             let first = assignment.split(',').next().unwrap_or_default();
             let (setting, value) = first.split_once('=').unwrap_or((first, ""));
-            let id = names.id_for_alias(NameKind::Setting, setting.trim());
-            names.setting_heading(id, names.choice_id_for_alias(id, value.trim()))
+            let id = names.current_id(NameKind::Setting, setting.trim());
+            names.setting_heading(id, names.current_choice(id, value.trim()))
         }
         ComparisonVariation::Lab(_) => variant_lab.about().title.to_owned(),
     }
@@ -181,7 +181,7 @@ fn resolve_setting_assignment(run: &Run, assignment: &str) -> Option<(&'static s
 
 /// Rewrites a changed setting (`name=value`) to use the stable IDs that links contain, instead of the alternative names that
 /// users may type. `variant_run` is the run with that change applied. A change of lab is returned as it is.
-fn resolve_setting_aliases(variation: ComparisonVariation, variant_run: &Run) -> ComparisonVariation {
+fn with_current_names(variation: ComparisonVariation, variant_run: &Run) -> ComparisonVariation {
     let ComparisonVariation::Setting(assignment) = &variation else { return variation };
     let resolve =
         |part| resolve_setting_assignment(variant_run, part).map(|(id, value)| format!("{id}={value}"));
@@ -227,7 +227,7 @@ impl State {
 impl SideBySideComparison {
     fn new(playback: &Playback, variation: ComparisonVariation) -> Result<Self, String> {
         let (run, omitted_count) = derive_compared_run(playback.run(), &variation)?;
-        let variation = resolve_setting_aliases(variation, &run);
+        let variation = with_current_names(variation, &run);
         let mut compared_run_playback = Playback::new(run);
         compared_run_playback.seek(playback.shown_moment());
         let (trace_comparison, first_client_difference, client_difference_cache_key) =
@@ -439,11 +439,11 @@ mod tests {
     fn commands_apply_to_both_runs_and_the_first_difference_is_reported() {
         let mut state = state("raft", 8);
         state.apply_action(Action::Comparison(actions::ComparisonAction::Compare(
-            ComparisonVariation::Setting("read_without_asking=on".to_owned()),
+            ComparisonVariation::Setting("unconfirmed_reads=on".to_owned()),
         )));
         state.playback.jump_to(RunPosition::end_of(Time::millis(1_500)));
         settle(&mut state);
-        state.apply_action(Action::Do(sim::command::parse_command("cut @leader").unwrap()));
+        state.apply_action(Action::Do(sim::command::parse_command("partition @leader").unwrap()));
         state.apply_action(Action::Seek(RunPosition::end_of(Time::millis(8_000))));
         settle(&mut state);
         let beside = state.beside.as_ref().unwrap();
@@ -469,7 +469,7 @@ mod tests {
         let opened = Run::parse(include_str!("../../gallery/etcd-lock.txt"), catalog::LABS).unwrap();
         let mut state = State::from_link(&opened.run.to_link(opened.shown, None), u64::MAX).unwrap();
         state.apply_action(Action::Comparison(actions::ComparisonAction::Compare(
-            ComparisonVariation::Setting("no_numbers=off".to_owned()),
+            ComparisonVariation::Setting("no_fencing=off".to_owned()),
         )));
         state.run_frames_until_idle();
         let difference =
@@ -518,7 +518,7 @@ mod tests {
             title,
             compared_run_title(&ComparisonVariation::Setting("think_time=2s".to_owned()), state.lab())
         );
-        assert!(state.share_link().contains("&beside=think%3D2s&"), "{}", state.share_link());
+        assert!(state.share_link().contains("&beside=think_time%3D2s&"), "{}", state.share_link());
     }
 
     #[test]

@@ -27,7 +27,7 @@ impl GivenHints {
 
 /// The subject of the [`Fact::Hint`] for `stage`.
 fn hint_subject(run: &Run, stage: HintStage) -> String {
-    run.to_text(None, None) + stage.id()
+    run.identity() + stage.id()
 }
 
 impl State {

@@ -11,7 +11,7 @@ use lessons::assignment::judge::design_test::Quantity;
 use run::pictures::scene::Mark;
 use run::story::{Harm, HarmKind, Story, StoryBuilder};
 use run::{Playback, PlaybackProgress, Run};
-use sim::{Lab, RunPosition, Span, Time, TimedCommand};
+use sim::{RunPosition, Span, Time, TimedCommand};
 
 use super::headline::VerdictHeadline;
 use super::story::{STORY_EVENTS_PER_FRAME, start_story};
@@ -63,7 +63,7 @@ impl RunSummary {
     }
 
     /// Copies a story's text into this older form. Steps that describe a smaller rerun are left out.
-    fn fill_from(&mut self, lab: &dyn Lab, story: &Story) {
+    fn fill_from(&mut self, story: &Story) {
         let steps = || story.steps.iter().filter(|_| story.smaller_run.is_none());
         self.chapters = steps()
             .map(|step| SummaryStep {
@@ -73,9 +73,7 @@ impl RunSummary {
             })
             .collect();
         let faults = steps().flat_map(|step| step.faults.iter().map(|timed| (step.moment, timed)));
-        self.faults = faults
-            .map(|(moment, it)| (moment, it.clone(), lab.names().format_with_aliases(&it.command)))
-            .collect();
+        self.faults = faults.map(|(moment, it)| (moment, it.clone(), it.command.to_string())).collect();
         self.has_letters = story.scene().is_some();
         self.because = story.conclusions().map(str::to_owned).collect();
         self.without = story.fix.as_ref().map(|fix| fix.set.clone());
@@ -249,7 +247,7 @@ impl RunSummaryState {
         {
             let is_bug =
                 changed_run.lab().potholes().iter().any(|it| without.split('=').next() == Some(it.id));
-            let set = changed_run.lab().names().format_setting_with_aliases(without);
+            let set = without.to_owned();
             alternatives.push(WhatIfAlternative {
                 words: if is_bug { "Fix the bug".to_owned() } else { format!("Set {set}") },
                 changed_run,
@@ -348,7 +346,7 @@ impl RunSummaryState {
         }
         let Some(builder) = self.story.as_mut().filter(|builder| !builder.is_done()) else { return false };
         if builder.advance(STORY_EVENTS_PER_FRAME) {
-            self.generated_summary.fill_from(self.summarized_run.lab(), builder.story());
+            self.generated_summary.fill_from(builder.story());
         }
         true
     }

@@ -724,7 +724,7 @@ mod tests {
     const EASY: Bug = Bug {
         lab: "snapshot",
         run_millis: 1_000,
-        pothole: "forget_channels=on",
+        pothole: "ignore_channels=on",
         guarantee: "consistent-cut",
     };
     /// This bug takes dozens of attempts to find.

@@ -22,7 +22,7 @@ pub struct TestedProgram<'a> {
 /// Recognises a failure after a restart or in a link, even if its program or its commands have been edited. Whether it has any
 /// commands tells it from a lab that has just been opened.
 fn digest_of_failure(run: &Run) -> String {
-    let identity = format!("{}{}", run.to_setup().to_text(None, None), run.commands.is_empty());
+    let identity = format!("{}{}", run.to_setup().identity(), run.commands.is_empty());
     format!("{:x}", sim::trace::digest::hash_of(&identity))
 }
 

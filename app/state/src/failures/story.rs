@@ -149,7 +149,7 @@ mod tests {
     #[test]
     fn a_problem_stays_open_when_the_rerun_of_its_story_is_opened() {
         let problem = &crate::problems::practice::find("bug-two-leaders").unwrap().assignment;
-        let text = problem.text.replace("at: 650ms", "at: 650ms fire n1 own\nat: 650ms");
+        let text = problem.text.replace("at: 650ms", "at: 650ms fire n1 timer\nat: 650ms");
         let mut state = State::at_welcome_screen(SavedState::default());
         state.open_assignment(lessons::Assignment::parse("p.md", &text).unwrap());
         state.playback.advance_to(sim::Time::millis(3_000));

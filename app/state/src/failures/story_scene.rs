@@ -86,7 +86,7 @@ mod tests {
     #[test]
     fn a_failure_that_the_search_finds_opens_on_its_scene() {
         let mut run = Run::new(catalog::lab("chain").unwrap());
-        run.parameters.assign("ok_from_head=on").unwrap();
+        run.parameters.assign("ack_before_replication=on").unwrap();
         run.end = sim::Time::millis(2_000);
         let mut state = workbench(Playback::new(run));
         state.wide = true;

@@ -51,7 +51,7 @@ impl State {
             })
             .collect();
         json!({
-            "schema": 1,
+            "schema": run::report::JSON_SCHEMA_VERSION,
             "first": self.is_welcome_screen(),
             "home": self.page.is_some(),
             "run": {

@@ -93,7 +93,7 @@ fn fill_in(word: &str, sent: usize) -> String {
 
 fn valid_move(text: &str, playback: &Playback) -> Option<Move> {
     let mut command = sim::command::parse_command(text.trim()).ok()?;
-    playback.lab().names().resolve_aliases(&mut command);
+    playback.lab().names().update_names(&mut command);
     playback.validate_command(&command).ok()?;
     Some(playback.move_for(command))
 }

@@ -277,7 +277,7 @@ fn last_result(playback: &Playback, client: ActorId) -> Option<(String, String)>
         operation.client == client && operation.completed_by.is_some_and(|event| event < now)
     })?;
 
-    let outcome = match last_response(playback.trace(), playback.lab().names(), last) {
+    let outcome = match last_response(playback.trace(), last) {
         Some((_, Response::Returned(result))) => format!("got {result}"),
         Some((_, Response::Read(values))) => format!("read {values}"),
         _ => describe_outcome(last.outcome).to_owned(),

@@ -73,7 +73,7 @@ impl ConsistencyModelsPage {
     /// Does one frame's work on checking the run's history, up to the playback position, against the consistency models. Returns
     /// whether more work remains.
     pub(crate) fn poll_consistency_check(&mut self, playback: &Playback) -> bool {
-        let current = (playback.trace_digest(), playback.shown_event_count());
+        let current = (playback.trace_version() ^ playback.trace_digest(), playback.shown_event_count());
         if self.checked_trace_fingerprint != Some(current) {
             self.checked_trace_fingerprint = Some(current);
             self.model_status_source = Some(ModelStatusSource::for_playback(playback, current.1));

@@ -191,11 +191,7 @@ impl FiguresPageState {
     fn set_custom_figure_form(&mut self, mut form: CustomFigureForm, run: &Run) {
         let before = self.custom_figure_form(run);
         if let Some(parameter) = form.along.as_ref().filter(|_| form.along != before.along) {
-            let names = run.lab().names();
-            let values = suggested_sweep_values(run, parameter);
-            let shown: Vec<&str> =
-                values.iter().map(|value| names.choice_alias_or_id(parameter, value)).collect();
-            form.values = shown.join(", ");
+            form.values = suggested_sweep_values(run, parameter).join(", ");
         }
         self.custom_figure_form = Some(form);
     }
@@ -288,7 +284,7 @@ mod tests {
         apply(&mut state, actions::FiguresAction::Show(FigureChoice::CustomFigure));
         let lab = state.lab();
         let form = CustomFigureForm {
-            measure: "answered".to_owned(),
+            measure: "throughput".to_owned(),
             runs: 5,
             ..state.figures.custom_figure_form(state.playback.run())
         };
@@ -299,7 +295,7 @@ mod tests {
         assert_eq!(spread.run_count(), 5);
         apply(
             &mut state,
-            actions::FiguresAction::Fill(CustomFigureForm { along: Some("think".to_owned()), ..form }),
+            actions::FiguresAction::Fill(CustomFigureForm { along: Some("think_time".to_owned()), ..form }),
         );
         assert_eq!(
             state.figures.custom_figure_form(state.playback.run()).values,

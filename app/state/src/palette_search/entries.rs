@@ -274,7 +274,7 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
             name.title,
             open(vec![Action::ShowTab(SidePanelTab::Verdict)]),
         );
-        let also = names.alias_or_id(NameKind::Guarantee, invariant.name);
+        let also = invariant.name;
         entries.push(SearchEntry { of, also, ..entry }.with_description(name.definition));
     }
     // The user's own program does not have the lab's potholes, so they need a run with the built-in program.
@@ -295,10 +295,8 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
             join_as_prose_list(pothole.breaks.iter().map(|id| guarantees::describe_guarantee(lab, id).title));
         let description =
             if violated.is_empty() { doc.to_owned() } else { format!("{doc} Violates {violated}.") };
-        entries.push(
-            SearchEntry { of, also: names.alias_or_id(NameKind::Setting, pothole.id), ..entry }
-                .with_description(description.trim_start()),
-        );
+        entries
+            .push(SearchEntry { of, also: pothole.id, ..entry }.with_description(description.trim_start()));
     }
     for setting in lab.parameters().iter().filter(|setting| !setting.pothole) {
         if parent.is_some_and(|parent| parent.parameters().iter().any(|it| it.id == setting.id)) {
@@ -319,10 +317,7 @@ fn add_lab_entries(lab: &'static dyn Lab, is_open: bool, entries: &mut Vec<Searc
                 Some(counterpart) => format!("{} ({counterpart})", setting.doc),
                 None => setting.doc.to_owned(),
             };
-        entries.push(
-            SearchEntry { of, also: names.alias_or_id(NameKind::Setting, setting.id), ..entry }
-                .with_description(description),
-        );
+        entries.push(SearchEntry { of, also: setting.id, ..entry }.with_description(description));
     }
 }
 
@@ -365,8 +360,7 @@ fn add_fault_menu_entries(state: &State, actor: ActorId, entries: &mut Vec<Searc
         faults::advanced_actor_fault_menu(actor, state.lab()),
     ];
     for command in choices.into_iter().flatten().map(|choice| choice.command) {
-        let (label, spelling) =
-            (capitalized(&names.describe_command(&command)), names.format_with_aliases(&command));
+        let (label, spelling) = (capitalized(&names.describe_command(&command)), command.to_string());
         entries.push(
             SearchEntry::new(SearchEntryKind::Fault, label, vec![Action::Do(command)])
                 .with_description(format!("Runs “{spelling}”.")),

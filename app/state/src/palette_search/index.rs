@@ -218,9 +218,9 @@ fn looks_like_a_link(text: &str) -> bool {
 fn typed_command_entry(state: &State, query: &str) -> Option<SearchEntry> {
     let names = state.lab().names();
     let mut command = sim::command::parse_command(query).ok()?;
-    names.resolve_aliases(&mut command);
+    names.update_names(&mut command);
     state.playback.validate_command(&command).ok()?;
-    let label = format!("Run “{}”", names.format_with_aliases(&command));
+    let label = format!("Run “{}”", command);
     let effect = run::moves::describe_command(names, &command, state.playback.is_taking_moves());
     let effect = format!("{}.", sim::kit::capitalized(&effect));
     Some(

@@ -193,25 +193,24 @@ impl<'a> WeightedPhrases<'a> {
     }
 
     fn add_guarantee_phrases(&mut self, entry: &'a SearchEntry, lab: &'static dyn Lab) {
-        let id = lab.names().id_for_alias(NameKind::Guarantee, entry.also);
-        let violation = lab.names().get(NameKind::Guarantee, id).and_then(|name| name.violation_name());
-        self.add_phrases([entry.also, id], NAME_PHRASE_WEIGHT);
+        let violation =
+            lab.names().get(NameKind::Guarantee, entry.also).and_then(|name| name.violation_name());
+        self.add_phrases([entry.also], NAME_PHRASE_WEIGHT);
         self.add_phrases(violation, TOPIC_PHRASE_WEIGHT);
         self.add_lab_context_phrases(lab.about().id);
     }
 
     fn add_setting_phrases(&mut self, entry: &'a SearchEntry, lab: &'static dyn Lab) {
-        let id = lab.names().id_for_alias(NameKind::Setting, entry.also);
-        self.add_phrases([entry.also, id], NAME_PHRASE_WEIGHT);
+        self.add_phrases([entry.also], NAME_PHRASE_WEIGHT);
         let counterpart =
-            lab.names().get(NameKind::Setting, id).and_then(|name| name.real_world_equivalent());
+            lab.names().get(NameKind::Setting, entry.also).and_then(|name| name.real_world_equivalent());
         self.add_phrases(
             counterpart.map(|text| text.split_once(": ").map_or(text, |(_, setting)| setting)),
             NAME_PHRASE_WEIGHT,
         );
         let values = lab.names().lab_specific_names().iter().filter(|name| {
             name.kind() == NameKind::Choice
-                && name.id().split_once('=').is_some_and(|(setting, _)| setting == id)
+                && name.id().split_once('=').is_some_and(|(setting, _)| setting == entry.also)
         });
         self.add_phrases(values.map(|name| name.title()), CONTEXT_PHRASE_WEIGHT);
         self.add_lab_context_phrases(lab.about().id);

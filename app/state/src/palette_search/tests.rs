@@ -216,17 +216,17 @@ fn the_exact_title_of_a_lesson_a_failure_or_a_command_finds_it_first() {
 }
 
 #[test]
-fn settings_potholes_and_guarantees_are_found_by_title_alias_and_id() {
+fn settings_potholes_and_guarantees_are_found_by_title_and_id() {
     let (search, raft) = (search(), state().lab());
     let names = raft.names();
     for (kind, id, category) in [
         (NameKind::Setting, "election_max", "Setting"),
-        (NameKind::Setting, "give_up", "Setting"),
+        (NameKind::Setting, "client_deadline", "Setting"),
         (NameKind::Setting, "ack_before_fsync", "Pothole"),
-        (NameKind::Guarantee, "at most one leader a term", "Guarantee"),
+        (NameKind::Guarantee, "election-safety", "Guarantee"),
     ] {
         let title = sim::kit::capitalized(&names.title(kind, id));
-        for query in [&title, names.alias_or_id(kind, id), id] {
+        for query in [&title, id] {
             let found = search(query);
             let fits = |entry: &SearchEntry| {
                 entry.label == title && entry.kind.display_name() == category && entry.of.is_empty()
@@ -262,7 +262,7 @@ fn every_kind_of_hit_opens() {
     );
     assert_eq!(hit("n2", "Select").selection, Selection::Actor(sim::ActorId::node(2)));
     assert_eq!(commands(&hit("kill n2", "Fault")), ["crash n2"]);
-    assert_eq!(commands(&hit("partition n2", "Command")), ["cut n2"]);
+    assert_eq!(commands(&hit("partition n2", "Command")), ["partition n2"]);
     assert_eq!(lab(&hit("potholes 1\nlab swim 2\n", "Link")), "swim");
 
     let term = hit("ISR", "Glossary");

@@ -234,7 +234,7 @@ impl Attempt {
         let Some(test) = tests.find(|test| !test.is_finished()) else { return false };
         test.advance(EVENTS_PER_FRAME);
         if test.is_finished() && !test.is_passed() {
-            self.new_failure = Some(digest(&settings_of(test.design())));
+            self.new_failure = Some(digest(&test.design().original_assignments()));
         }
         true
     }

@@ -28,7 +28,7 @@ impl State {
         let dropped = self.given_commands().iter().find(|given| commands.contains(given) && !is_kept(given));
         let Some(dropped) = dropped else { return false };
 
-        let command = self.lab().names().format_with_aliases(&dropped.command);
+        let command = dropped.command.to_string();
         let message = format!("“{} {command}” is part of the task, so it has to stay. {advice}", dropped.at);
         self.toasts.show_message(message);
         true

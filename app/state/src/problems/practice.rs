@@ -202,7 +202,8 @@ mod tests {
         for problem in puzzles().filter(|problem| !problem.takes_moves()) {
             for seed in every_nth_unless_deep(0..5, 4) {
                 let mut state = State::at_welcome_screen(SavedState::default());
-                play(&mut state, problem, seed, |index| Span::millis((37 * seed + 59 * index) % 101));
+                let delay = |index| Span::millis((37 * seed + 59 * index) % 101);
+                sim::names::refusing_former_names(|| play(&mut state, problem, seed, delay));
                 let result = (state.saved.best_score(&problem.assignment), state.overlay);
                 assert_eq!(
                     result,

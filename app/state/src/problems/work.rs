@@ -64,8 +64,9 @@ impl ActiveAssignment {
     /// Leaves out the lab's revision, so that work outlives a new one.
     fn start_digest(&self) -> String {
         digest(&self.starting_run().map(|run| {
-            let commands = Vec::from_iter(run.commands.iter().map(|it| format!("{} {}", it.at, it.command)));
-            (run.lab_id(), run.seed, run.parameters.non_default_assignments(), commands)
+            let commands = run.commands.iter().zip(run.original_commands());
+            let commands = Vec::from_iter(commands.map(|(timed, text)| format!("{} {text}", timed.at)));
+            (run.lab_id(), run.seed, run.original_assignments(), commands)
         }))
     }
 
@@ -89,7 +90,7 @@ impl ActiveAssignment {
 
     /// The subject of the [`Fact::Pass`] for `run`.
     fn pass_subject(&self, run: &Run) -> String {
-        self.unanswered_link_param() + run.to_text(None, None).as_str()
+        self.unanswered_link_param() + run.identity().as_str()
     }
 
     pub(super) fn choices(&self, run: &Run) -> Choices {

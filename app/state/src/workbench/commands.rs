@@ -75,7 +75,7 @@ impl State {
                 if let Some(idle) = idle.iter().find(|idle| {
                     idle.command == acted.text && idle.at == RunPosition::at(acted.at.at).to_string()
                 }) {
-                    let command = self.lab().names().reformat_with_aliases(&idle.command);
+                    let command = idle.command.to_string();
                     self.toasts.show_message(format!("“{command}” had no effect: {}", idle.why));
                 }
                 if delivers && self.lesson.is_none() {

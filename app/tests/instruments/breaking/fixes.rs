@@ -47,7 +47,7 @@ fn a_change_that_only_withdraws_the_guarantee_is_not_offered() {
 
 #[test]
 fn a_fix_that_keeps_the_strict_quorum_is_offered() {
-    let commands = "at 200ms cut n1 n2 n4\nat 226ms put c3 x=tea\nat 300ms get c1 x\n";
+    let commands = "at 200ms partition n1 n2 n4\nat 226ms put c3 x=tea\nat 300ms get c1 x\n";
     let settings = "set nodes=4\nset load=off\nset weak_quorum=on\nseed 918201\nfor 442ms\n";
     verdict(&format!("lab dynamo 3\n{settings}{commands}")).get_by_label(FIX_BUTTON);
 }

@@ -23,7 +23,7 @@ pub(crate) fn read(spec: &mut BoardSpec, key: &str, value: &str, start: &Run) ->
 
     if key == "request" {
         let mut command = sim::command::parse_command(value).map_err(|error| error.to_string())?;
-        start.lab().names().resolve_aliases(&mut command);
+        start.lab().names().update_names(&mut command);
         start
             .lab()
             .check_in(&command, &start.parameters, &start.commands)
@@ -36,7 +36,7 @@ pub(crate) fn read(spec: &mut BoardSpec, key: &str, value: &str, start: &Run) ->
         && let FigureContent::Moves(parsed) = line.figure.content
     {
         *spec = BoardSpec { requests: std::mem::take(&mut spec.requests), ..parsed };
-        board::resolve_aliases(spec, start.lab());
+        board::update_names(spec, start.lab());
     }
     Ok(())
 }

@@ -38,9 +38,7 @@ use super::header::header_entries;
 use super::programs::{Blocks, Role};
 use super::scenarios::with_settings;
 use super::scheme::Scheme;
-use crate::assignment::{
-    Assignment, AssignmentStartingRun, LineError, ReferenceSolution, resolve_id_or_alias,
-};
+use crate::assignment::{Assignment, AssignmentStartingRun, LineError, ReferenceSolution, find_id};
 use crate::condition::{Condition, validation};
 use crate::format::file::{LessonFileError, MAX_LESSON_FILE_BYTES};
 use crate::format::header::{ASSIGNMENT_HEADER_KEYS, LabRunSpec, display_file_name};
@@ -48,8 +46,8 @@ use crate::format::prose::Paragraph;
 use crate::unknown_word_message;
 use run::Run;
 use sim::collections::ordered::SortedSet;
-use sim::command::{KERNEL_COMMAND_IDS, display_name_for_command};
-use sim::names::NameKind;
+use sim::command::KERNEL_COMMAND_IDS;
+use sim::names::{DisplayNames, NameKind};
 use sim::{ProgramSource, RunPosition};
 use std::ops::Range;
 
@@ -62,10 +60,10 @@ const REPEATABLE_HEADER_KEYS: &[&str] = &[
 const TEACHER_ONLY_KEYS: [&str; 2] = ["solution", "trap"];
 /// The parts of a run that an assignment's `change:` header can allow students to change. `mistakes` means all settings that
 /// plant a bug, and `settings` all others. The header also accepts the name of a single setting of either kind.
-const STUDENT_EDITABLE_RUN_PARTS: &[&str] = &["seed", "settings", "mistakes", "program"];
+const STUDENT_EDITABLE_RUN_PARTS: &[&str] = &["seed", "settings", "potholes", "program"];
 /// The simulator's built-in commands that an assignment's `faults:` header does not accept as types of fault. A `set` command
 /// that enables a planted bug can still count towards the fault limit.
-const NON_FAULT_COMMANDS: [&str; 7] = ["mend", "restart", "resume", "release", "set", "heal", "site"];
+const NON_FAULT_COMMANDS: [&str; 7] = ["reconnect", "restart", "resume", "release", "set", "heal", "site"];
 
 impl Assignment {
     /// Parses an assignment. `source_name` is the file name used in error messages.
@@ -229,7 +227,7 @@ impl Assignment {
                 .map_err(|e| (*line, e.to_string()))?;
             run.commands.push(timed);
         }
-        run.resolve_command_aliases();
+        run.update_command_names();
         run.sort_commands();
         run::moves::place_moves(&mut run);
         Ok(AssignmentStartingRun { run, change: Vec::new() })
@@ -252,16 +250,10 @@ impl Assignment {
                 let known: Vec<&'static str> =
                     STUDENT_EDITABLE_RUN_PARTS.iter().copied().chain(settings).collect();
                 for word in value.split(is_list_separator).filter(|word| !word.is_empty()) {
-                    let shown = |id| {
-                        if id == "mistakes" {
-                            "potholes"
-                        } else {
-                            lab_names.alias_or_id(NameKind::Setting, id)
-                        }
-                    };
-                    starting_run
-                        .change
-                        .push(resolve_id_or_alias("setting or planted bug", word, &known, shown)?.to_owned());
+                    starting_run.change.push(
+                        find_id("setting or planted bug", word, &known, (lab_names, NameKind::Setting))?
+                            .to_owned(),
+                    );
                 }
             }
             "faults" => {
@@ -281,8 +273,13 @@ impl Assignment {
                         Err(_) if word == "none" => self.faults = Some(0),
                         Err(_) if word == "any" => {}
                         Err(_) => self.kinds.push(
-                            resolve_id_or_alias("fault type", word, &faults, display_name_for_command)?
-                                .to_owned(),
+                            find_id(
+                                "fault type",
+                                word,
+                                &faults,
+                                (DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES, NameKind::LabCommand),
+                            )?
+                            .to_owned(),
                         ),
                     }
                 }
@@ -302,11 +299,8 @@ impl Assignment {
             }
             "breaks" | "keeps" => {
                 let promises = validation::guarantee_ids_usable_in_conditions(run);
-                let found = listed().map(|name| {
-                    resolve_id_or_alias("guarantee", name, &promises, |id| {
-                        lab_names.alias_or_id(NameKind::Guarantee, id)
-                    })
-                });
+                let found = listed()
+                    .map(|name| find_id("guarantee", name, &promises, (lab_names, NameKind::Guarantee)));
                 let found: Vec<&'static str> = found.collect::<Result<_, _>>()?;
                 if key == "breaks" { self.breaks = found } else { self.keeps = found }
             }
@@ -432,7 +426,7 @@ fn parse_solution(
             .check_in(&timed.command, &run.parameters, &run.commands)
             .map_err(|e| (*line, e.to_string()))?;
         run.commands.push(timed);
-        run.resolve_command_aliases();
+        run.update_command_names();
     }
     if let Some((line, code)) = program {
         let run = &mut solution.run;
@@ -493,15 +487,15 @@ fn parse_task_description(
 /// Generates the text of an assignment that starts from `run`, for the app's "Create an assignment" form.
 pub(crate) fn generate_assignment_text(run: &Run, task: &str, goal: &str, max_faults: Option<u32>) -> String {
     let line = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
-    let (about, names) = (run.lab().about(), run.lab().names());
+    let about = run.lab().about();
     let mut lab_spec = format!("{} {} seed={}", about.id, about.revision, run.seed);
     for set in run.parameters.non_default_assignments() {
-        lab_spec.push_str(&format!(" {}", names.format_setting_with_aliases(&set)));
+        lab_spec.push_str(&format!(" {}", set));
     }
     let mut text =
         format!("---\ntitle: {}\nlab: {lab_spec}\nfor: {}\n", line(task), RunPosition::at(run.end));
     for timed in run.commands.iter().filter(|timed| !timed.disabled) {
-        text.push_str(&format!("at: {} {}\n", timed.at, names.format_with_aliases(&timed.command)));
+        text.push_str(&format!("at: {} {}\n", timed.at, timed.command));
     }
     if run.chaos != sim::command::chaos::ChaosLevel::None {
         text.push_str(&format!("chaos: {}\n", run.chaos));
@@ -528,12 +522,12 @@ mod tests {
         assert_eq!((read.faults, read.commands, read.smallest), (Some(2), Some(4), true));
         assert_eq!(
             (read.kinds, read.breaks, read.keeps),
-            (vec!["cut".into(), "crash".into()], vec!["linearizable"], vec!["progress"])
+            (vec!["partition".into(), "crash".into()], vec!["linearizable"], vec!["progress"])
         );
         let given = read.given.unwrap();
         assert_eq!(
             (given.run.seed, given.run.commands.len(), given.change),
-            (7, 1, vec!["timeout".into(), "mistakes".into()])
+            (7, 1, vec!["timeout".into(), "potholes".into()])
         );
         assert_eq!(read.task.len(), 2);
     }

@@ -131,10 +131,9 @@ impl NamedTest {
         if runs > 0 {
             let chaos = if run.chaos == ChaosLevel::None { "" } else { " with random faults" };
             lines.push(format!("{} of {}{chaos}", pluralize(runs, "run"), Span(run.end.0)));
-            let names = run.lab().names();
-            lines.extend(run.commands.iter().map(|timed| {
-                format!("At {}: {}", Span(timed.at.at.0), names.format_with_aliases(&timed.command))
-            }));
+            lines.extend(
+                run.commands.iter().map(|timed| format!("At {}: {}", Span(timed.at.at.0), timed.command)),
+            );
         }
 
         lines.extend(goal.iter().flat_map(|goal| goal.describe()));
@@ -181,7 +180,7 @@ impl NamedTest {
         for line in lines {
             test.read_script(&line.key, line.value).map_err(|reason| (line.number, reason))?;
         }
-        test.task.run.resolve_command_aliases();
+        test.task.run.update_command_names();
         test.task.run.sort_commands();
         if test.task.aim.is_some() && test.task.search.is_none() {
             let reason = "“aim:” directs a search, but this test has none. Add a line such as “search: 100k”";

@@ -12,7 +12,7 @@
 //! ```
 
 use super::header::header_entries;
-use crate::assignment::{Assignment, resolve_id_or_alias};
+use crate::assignment::{Assignment, find_id};
 use crate::condition::{Condition, validation};
 use run::Run;
 use sim::command::chaos::ChaosLevel;
@@ -213,7 +213,7 @@ impl Scenario {
                 .map_err(|error| error.to_string())?;
             run.commands.push(timed.clone());
         }
-        run.resolve_command_aliases();
+        run.update_command_names();
         run.sort_commands();
         Ok(run)
     }
@@ -248,9 +248,7 @@ impl Requirement {
             }
             Some((name, is_upper, bound)) => {
                 let ids: Vec<&str> = lab.measures().iter().map(|measure| measure.id).collect();
-                let id = resolve_id_or_alias("measure", name, &ids, |id| {
-                    names.alias_or_id(NameKind::Measure, id)
-                })?;
+                let id = find_id("measure", name, &ids, (names, NameKind::Measure))?;
                 let index = ids.iter().take_while(|other| **other != id).count();
                 let wrong = || {
                     format!(
@@ -270,9 +268,7 @@ impl Requirement {
             }
             None => {
                 let ids = validation::guarantee_ids_usable_in_conditions(start);
-                let id = resolve_id_or_alias("guarantee", test, &ids, |id| {
-                    names.alias_or_id(NameKind::Guarantee, id)
-                })?;
+                let id = find_id("guarantee", test, &ids, (names, NameKind::Guarantee))?;
                 (
                     RequirementTest::Guarantee(id),
                     run::verdict::guarantees::describe_guarantee(lab, id).title.into_owned(),

@@ -315,7 +315,7 @@ impl Judge {
             }
             Check::CommandIsNecessary(index) if shortfalls.unmet.is_empty() => {
                 let timed = &self.task.run.commands[index];
-                let command = self.task.run.lab().names().format_with_aliases(&timed.command);
+                let command = timed.command.to_string();
                 let command = format!("the command “{} {command}”", timed.at);
                 match shortfalls.undecided.first() {
                     Some(reason) => self.verdict.record_doubt(format!("without {command}, {reason}")),

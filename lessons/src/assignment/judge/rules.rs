@@ -5,7 +5,6 @@ use run::Run;
 use sim::command::ActorSelector;
 use sim::command::moves::{self, ModeCommand};
 use sim::kit::pluralize;
-use sim::names::NameKind;
 use sim::{Command, Parameters, ProgramSource, Span, Time, TimedCommand};
 
 /// Counts the faults that a run's enabled commands inject, such as crashes and partitions. Reseeding the run (`redraw`), adding
@@ -68,7 +67,7 @@ fn is_fault(run: &Run, command: &Command, allowed_changes: &[String]) -> bool {
 /// `mistakes` for a pothole (a planted bug), and `settings` for any other setting.
 pub(crate) fn may_student_change_setting(run: &Run, id: &str, allowed_changes: &[String]) -> bool {
     let is_pothole = run.lab().potholes().iter().any(|pothole| pothole.id == id);
-    let kind = if is_pothole { "mistakes" } else { "settings" };
+    let kind = if is_pothole { "potholes" } else { "settings" };
     let is_requirement = TASK_SETTINGS.contains(&id);
     allowed_changes.iter().any(|word| word == id || word == kind && !is_requirement)
 }
@@ -178,7 +177,7 @@ impl Assignment {
     }
 
     /// Checks a submitted run against the assignment's limits on faults, commands and settings. The report includes the run as it
-    /// will be graded: without disabled commands, with aliases resolved, and ending when the starting run does.
+    /// will be graded: without disabled commands, with current names, and ending when the starting run does.
     pub(crate) fn check_submission_rules(&self, submitted: &Run) -> SubmissionRuleReport {
         let mut checked = SubmissionRuleReport::new(submitted);
         let allowed_changes = match &self.given {
@@ -212,11 +211,11 @@ impl Assignment {
         for timed in
             chargeable.iter().filter(|timed| is_fault(normalized_run, &timed.command, allowed_changes))
         {
-            let words = normalized_run.lab().names().format_with_aliases(&timed.command);
-            if !self.permits_kind_of(normalized_run, &timed.command) {
+            let words = timed.command.to_string();
+            if !self.permits_kind_of(&timed.command) {
                 broken_rules.push(format!(
                     "“{words}” is not allowed, because its type is “{}”; the permitted types of fault are {}",
-                    normalized_run.lab().names().command_display_name(timed.command.keyword()),
+                    timed.command.keyword(),
                     self.allowed_faults_text()
                 ));
             }
@@ -228,7 +227,7 @@ impl Assignment {
     pub fn forbids(&self, run: &Run, command: &Command) -> bool {
         is_fault(run, command, self.given.as_ref().map_or(&[], |given| &given.change))
             && !self.is_free_move(command, moves::ends_in_mode(&run.commands))
-            && (self.faults == Some(0) || !self.permits_kind_of(run, command))
+            && (self.faults == Some(0) || !self.permits_kind_of(command))
     }
 
     /// The commands of `run` at `indices`, except the free moves. No move is free until the assignment's own commands have run,
@@ -251,10 +250,8 @@ impl Assignment {
             && (ModeCommand::of(command).is_some() || is_move && moves::only_chooses_order(command))
     }
 
-    fn permits_kind_of(&self, run: &Run, fault: &Command) -> bool {
-        let kind =
-            sim::command::command_id_for_alias(run.lab().names().command_display_name(fault.keyword()));
-        self.kinds.is_empty() || self.kinds.iter().any(|allowed| allowed == kind)
+    fn permits_kind_of(&self, fault: &Command) -> bool {
+        self.kinds.is_empty() || self.kinds.iter().any(|allowed| allowed == fault.keyword())
     }
 }
 
@@ -281,7 +278,7 @@ impl SubmissionRuleReport {
     fn new(submitted: &Run) -> Self {
         let mut normalized_run = submitted.clone();
         normalized_run.commands.retain(|timed| !timed.disabled);
-        normalized_run.resolve_command_aliases();
+        normalized_run.update_command_names();
         Self {
             student_command_indices: (0..normalized_run.commands.len()).collect(),
             fault_count: 0,
@@ -309,7 +306,6 @@ impl SubmissionRuleReport {
             });
             return;
         }
-        let names = normalized_run.lab().names();
         normalized_run.end = time_limit(&starting.run, &normalized_run.commands);
         let before = normalized_run.commands.len();
         normalized_run.commands.retain(|timed| timed.at.at <= normalized_run.end);
@@ -362,9 +358,9 @@ impl SubmissionRuleReport {
             if !may_student_change_setting(normalized_run, id, &starting.change) {
                 broken_rules.push(format!(
                     "{setting} is {actual_value} instead of {required_value}",
-                    setting = names.alias_or_id(NameKind::Setting, id),
-                    actual_value = names.choice_alias_or_id(id, &is),
-                    required_value = names.choice_alias_or_id(id, &was)
+                    setting = id,
+                    actual_value = is,
+                    required_value = was
                 ));
             }
         }
@@ -376,10 +372,8 @@ impl SubmissionRuleReport {
                 && !may_student_change_setting(normalized_run, parameter, &starting.change)
                 && !starting.run.commands.contains(timed)
             {
-                broken_rules.push(format!(
-                    "the run sets {}, which is not allowed",
-                    names.format_setting_with_aliases(&format!("{parameter}={value}"))
-                ));
+                broken_rules
+                    .push(format!("the run sets {}, which is not allowed", format!("{parameter}={value}")));
             }
         }
         // Each given command matches only once, so a repeat counts as the student's own.
@@ -391,13 +385,11 @@ impl SubmissionRuleReport {
                 None => student_command_indices.push(at),
             }
         }
-        broken_rules.extend(left.iter().map(|timed| {
-            format!(
-                "the assignment's command “{} {}” was removed",
-                timed.at,
-                names.format_with_aliases(&timed.command)
-            )
-        }));
+        broken_rules.extend(
+            left.iter().map(|timed| {
+                format!("the assignment's command “{} {}” was removed", timed.at, timed.command)
+            }),
+        );
     }
 }
 

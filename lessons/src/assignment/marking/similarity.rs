@@ -334,7 +334,7 @@ impl CommandFingerprint {
 
     /// Whether two commands could be the same action. They need the same name and an actor in common; a command that names a role
     /// such as `@leader`, or no actor, matches any actors. One common actor is enough because a partition has several spellings,
-    /// such as `cut n1` and `cut n2 n3`.
+    /// such as `partition n1` and `partition n2 n3`.
     fn is_same_action(&self, other: &Self) -> bool {
         let is_anybody = |command: &Self| command.actors.is_empty() || command.actors.contains(&None);
         let meet = self.actors.iter().any(|actor| other.actors.contains(actor));
@@ -485,7 +485,7 @@ mod tests {
     }
 
     const ADA: [&str; 4] =
-        ["1.2s cut n1 | n2 n3 n4 n5", "1.43s put c1 list=tea", "2.05s crash n2", "4s heal"];
+        ["1.2s partition n1 | n2 n3 n4 n5", "1.43s put c1 list=tea", "2.05s crash n2", "4s heal"];
 
     #[test]
     fn disguised_copies_are_detected() {
@@ -499,14 +499,17 @@ mod tests {
             ),
             (vec![cut, "1.43s put c1 list=milk", crash, heal], "4 commands in common, at identical times"),
             (vec![cut, put, crash, heal, "5s resume n3"], "4 commands in common, at identical times"),
-            (vec!["1.2s cut n2 n3 n4 n5", put, crash, heal], "4 commands in common, at identical times"),
             (
-                vec!["1.203s cut n1", put, "2.051s crash n2 keep 0", heal],
+                vec!["1.2s partition n2 n3 n4 n5", put, crash, heal],
+                "4 commands in common, at identical times",
+            ),
+            (
+                vec!["1.203s partition n1", put, "2.051s crash n2 keep 0", heal],
                 "4 commands in common, with times that differ by at most 3 ms",
             ),
             (vec![cut, put, crash], "3 commands in common, at identical times"),
             (
-                vec!["1.9s cut n1", "2.13s put c1 list=tea", "2.75s crash n2", "4.7s heal"],
+                vec!["1.9s partition n1", "2.13s put c1 list=tea", "2.75s crash n2", "4.7s heal"],
                 "4 commands in common, all issued 700 ms later",
             ),
         ] {
@@ -530,8 +533,8 @@ mod tests {
         let honest = [
             (vec!["2s crash n2"], vec!["2s crash n2", "3s restart n2"]),
             (vec!["2.31s crash n2"], vec!["2.47s crash n2"]),
-            (vec!["1s cut n1", "2s put c1 list=tea"], vec!["1s cut n1", "2s put c1 list=milk"]),
-            (ADA.to_vec(), vec!["1.22s cut n1", "1.5s put c1 list=tea", "2.1s crash n2", "3.2s heal"]),
+            (vec!["1s partition n1", "2s put c1 list=tea"], vec!["1s partition n1", "2s put c1 list=milk"]),
+            (ADA.to_vec(), vec!["1.22s partition n1", "1.5s put c1 list=tea", "2.1s crash n2", "3.2s heal"]),
             (
                 vec!["1s crash n1", "2s restart n1", "3s crash n2"],
                 vec!["2s crash n1", "3s restart n1", "4s crash n2"],
@@ -547,8 +550,8 @@ mod tests {
         let same = substance(&["2s crash n2"]).similarity_to(&substance(&["2s crash n2"]), 60).unwrap();
         assert!(same.same && same.how.contains("may be a coincidence"));
         // A large class has more chance matches, so it needs stronger evidence.
-        let three = ["1s cut n1", "2s crash n2", "3s crash n3"];
-        let more = substance(&[&three[..], &["4.5s redraw 1"]].concat());
+        let three = ["1s partition n1", "2s crash n2", "3s crash n3"];
+        let more = substance(&[&three[..], &["4.5s reseed 1"]].concat());
         assert!(
             more.similarity_to(&substance(&three), 4).is_some()
                 && more.similarity_to(&substance(&three), 60).is_none()

@@ -109,7 +109,7 @@ impl StepAction {
         }
     }
 
-    /// The simulator's command that this action issues, with any aliases as they were written.
+    /// The simulator's command that this action issues, with any former names as they were written.
     pub(crate) fn command(&self) -> Option<&sim::Command> {
         if let Self::Command { command, .. } = self { Some(command) } else { None }
     }

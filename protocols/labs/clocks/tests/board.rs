@@ -15,19 +15,19 @@ tests::conformance!(LAB);
 #[test]
 fn nothing_breaks_with_other_sort_orders() {
     assert_guarantees_hold_under_chaos(&LAB, 60, &["order=lamport", "adjust=step"]);
-    assert_guarantees_hold_under_chaos(&LAB, 60, &["order=commit", "clients=8", "think=50ms"]);
+    assert_guarantees_hold_under_chaos(&LAB, 60, &["order=commit", "clients=8", "think_time=50ms"]);
 }
 
 /// `faulty_clock_tests` checks the scan on small cases.
 #[testkit::needs(deep)]
 #[test]
 fn a_scan_finds_what_is_broken() {
+    assert_full_scan_detects_violations(&LAB, &["order_by_wall=on"], &[Invariant::CausalOrder.name()]);
     assert_full_scan_detects_violations(
         &LAB,
-        &["order_by_wall=on"],
-        &[Invariant::CausalOrderRespected.name()],
+        &["step_backwards=on"],
+        &[Invariant::MonotonicTimestamps.name()],
     );
-    assert_full_scan_detects_violations(&LAB, &["set_back=on"], &[Invariant::WallClockMonotonic.name()]);
 }
 
 fn played(seed: u64, span: Span, set: &[&str], commands: &[&str]) -> FinishedRun {
@@ -42,12 +42,12 @@ fn violated(run: &FinishedRun) -> BTreeSet<&'static str> {
 
 /// The clocks of n1 and n2 drift apart at the maximum rate, and n2 cannot synchronise. After twenty minutes,
 /// its uncertainty must still cover the difference.
-const APART: &[&str] = &["1s cut n1 | n2", "1s clock n1 drift 10000ppm", "1s clock n2 drift -10000ppm"];
+const APART: &[&str] = &["1s partition n1 | n2", "1s clock n1 drift 10000ppm", "1s clock n2 drift -10000ppm"];
 
 #[test]
 fn external_order_holds_while_two_clocks_drift_apart_for_long() {
     let posts = ["1200s post c1 shut to n3", "1200.07s post c2 left to n2"];
-    let set = ["load=off", "doubt_rate=20000", "give_up=2m"];
+    let set = ["load=off", "uncertainty_rate=20000", "client_deadline=2m"];
     let run = played(3, Span::secs(1_260), &set, &[APART, &posts[..]].concat());
     assert_eq!(violated(&run), BTreeSet::new());
     let operations = &run.trace.timeline.operations;
@@ -56,7 +56,7 @@ fn external_order_holds_while_two_clocks_drift_apart_for_long() {
     assert!(answered.len() == 2 && answered[1] > Time::millis(1_240_000), "{answered:?}");
 
     for seed in 0..pick_by_test_depth(1, 6) {
-        let run = played(seed, Span::secs(1_200), &["doubt_rate=20000", "think=4s"], APART);
+        let run = played(seed, Span::secs(1_200), &["uncertainty_rate=20000", "think_time=4s"], APART);
         assert_eq!(violated(&run), BTreeSet::new(), "seed {seed}");
         assert!(run.trace.timeline.operations.len() > 500);
     }
@@ -82,11 +82,11 @@ fn a_response_to_an_earlier_incarnation_grants_no_lease() {
 /// clock is behind. Returns the last post at n2, and the violated invariants.
 fn first_and_second(set: &[&str]) -> (Value, BTreeSet<&'static str>) {
     let commands = [
-        "0.3s cut n2 | n3",
+        "0.3s partition n2 | n3",
         "0.35s clock n3 step -10s",
         "0.5s post c1 first to n2",
         "0.9s post c1 second to n3",
-        "1.2s mend",
+        "1.2s reconnect",
         "3s read c1 from n2",
     ];
     let run = played(1, Span::secs(4), &[&["load=off"], set].concat(), &commands);
@@ -98,14 +98,14 @@ fn first_and_second(set: &[&str]) -> (Value, BTreeSet<&'static str>) {
 fn a_post_is_ordered_after_what_its_client_has_seen() {
     assert_eq!(first_and_second(&[]), (Value::from("second"), BTreeSet::new()));
     let all = BTreeSet::from([
-        Invariant::CausalOrderRespected.name(),
-        Invariant::LamportClockRespectsCausality.name(),
-        Invariant::VectorClockMatchesCausalPast.name(),
-        Invariant::HybridClockRespectsCausality.name(),
+        Invariant::CausalOrder.name(),
+        Invariant::LamportClockCondition.name(),
+        Invariant::VectorClockCondition.name(),
+        Invariant::HybridClockCondition.name(),
     ]);
-    assert_eq!(first_and_second(&["clients_unstamped=on"]), (Value::from("first"), all));
+    assert_eq!(first_and_second(&["clients_drop_timestamps=on"]), (Value::from("first"), all));
     // Commit timestamps order the posts correctly without any message between them.
-    let (last, broken) = first_and_second(&["clients_unstamped=on", "order=commit"]);
+    let (last, broken) = first_and_second(&["clients_drop_timestamps=on", "order=commit"]);
     assert_eq!(last, Value::from("second"));
-    assert!(!broken.contains(Invariant::CausalOrderRespected.name()));
+    assert!(!broken.contains(Invariant::CausalOrder.name()));
 }

@@ -11,14 +11,14 @@ tests::conformance!(LAB);
 
 #[test]
 fn nothing_breaks_with_signed_tokens_or_without_fencing() {
-    assert_guarantees_hold_under_chaos(&LAB, 60, &["store=token", "clients=5"]);
-    assert_guarantees_hold_under_chaos(&LAB, 60, &["store=blind"]);
+    assert_guarantees_hold_under_chaos(&LAB, 60, &["store=signed-token", "clients=5"]);
+    assert_guarantees_hold_under_chaos(&LAB, 60, &["store=unchecked"]);
     assert_guarantees_hold_under_chaos(&LAB, 60, &["lock=redlock"]);
 }
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_full_scan_detects_violations(&LAB, &["expire_by_wall_clock=on"], &["a-lease-lasts"]);
+    assert_full_scan_detects_violations(&LAB, &["expire_by_wall_clock=on"], &["mutual-exclusion"]);
 }
 
 /// Chaos mode only makes nodes lie, so this test makes clients forge tokens. With plain fencing tokens, one
@@ -27,7 +27,8 @@ fn a_scan_finds_what_is_broken() {
 fn signed_tokens_tolerate_clients_that_forge_them() {
     let answered = |store: &str| {
         let runs = (0..pick_by_test_depth(2, 20)).map(|seed| {
-            let (set, lies) = ([store, "clients=4"], ["1s lie c1 intruder", "2s lie c2 intruder"]);
+            let (set, lies) =
+                ([store, "clients=4"], ["1s byzantine c1 forge-token", "2s byzantine c2 forge-token"]);
             let run = run_to_end(
                 &LAB,
                 build_run_setup(&LAB, seed, ChaosLevel::Low, Time::millis(20_000), &set, &lies),
@@ -44,13 +45,17 @@ fn signed_tokens_tolerate_clients_that_forge_them() {
         });
         runs.sum::<usize>()
     };
-    assert!(answered("store=token") > 10 * answered("store=numbers"));
+    assert!(answered("store=signed-token") > 10 * answered("store=fencing"));
 }
 
 #[test]
 fn nothing_breaks_with_durable_leases() {
     assert_guarantees_hold_under_chaos(&LAB, 100, &["durable_leases=on"]);
-    assert_guarantees_hold_under_chaos(&LAB, 60, &["durable_leases=on", "store=blind", "lock_delay=300ms"]);
+    assert_guarantees_hold_under_chaos(
+        &LAB,
+        60,
+        &["durable_leases=on", "store=unchecked", "lock_delay=300ms"],
+    );
 }
 
 /// The service restarts while c1 holds the lock. Returns when c2, which waits, is granted the lock.
@@ -61,7 +66,7 @@ fn second_grant(set: &[&str], commands: &[&str]) -> Time {
     let played =
         run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(6_000), &set, &commands));
     assert!(played.violations().is_empty());
-    played.trace.facts.iter().filter(|fact| fact.name == "gives").nth(1).unwrap().at
+    played.trace.facts.iter().filter(|fact| fact.name == "granted").nth(1).unwrap().at
 }
 
 #[test]
@@ -74,9 +79,9 @@ fn a_durable_lease_survives_a_restart_of_the_service() {
 
 #[test]
 fn an_accepted_forged_token_violates_authorisation() {
-    let set = ["load=off", "store=token", "trust_the_network=on"];
-    let commands = ["500ms lie c1 intruder", "1s put c1 mon=milk"];
+    let set = ["load=off", "store=signed-token", "trust_the_network=on"];
+    let commands = ["500ms byzantine c1 forge-token", "1s put c1 mon=milk"];
     let played =
         run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(2_000), &set, &commands));
-    assert!(played.violations().iter().any(|(name, _)| *name == "nothing-beyond-its-token"));
+    assert!(played.violations().iter().any(|(name, _)| *name == "authorisation"));
 }

@@ -17,7 +17,7 @@ const BOARD: ScriptConfig = ScriptConfig {
         "sync_max=1ms",
         "work=0s",
     ],
-    hidden_fact_names: &["asked", "doubts", "granted"],
+    hidden_fact_names: &["request-sent", "uncertainty", "granted"],
     ..ScriptConfig::new(&clocks::board::LAB, "servers")
 };
 
@@ -26,7 +26,7 @@ const SNAPSHOT: ScriptConfig = ScriptConfig {
     lab: &clocks::snapshot::LAB,
     cluster_size_parameter: "nodes",
     default_setting_overrides: &["load=off", "clients=2", "latency_min=10ms", "latency_max=10ms", "work=0s"],
-    hidden_fact_names: &["asked"],
+    hidden_fact_names: &["request-sent"],
     ..BOARD
 };
 
@@ -42,7 +42,7 @@ const LOCK: ScriptConfig = ScriptConfig {
         "sync_max=1ms",
         "work=0s",
     ],
-    hidden_fact_names: &["asked", "heard"],
+    hidden_fact_names: &["request-sent", "lock-requested"],
     ..BOARD
 };
 

@@ -8,10 +8,10 @@ tests::conformance!(LAB);
 
 #[test]
 fn nothing_breaks_when_snapshots_overlap() {
-    assert_guarantees_hold_under_chaos(&LAB, 40, &["snapshots=50", "nodes=6", "think=30ms"]);
+    assert_guarantees_hold_under_chaos(&LAB, 40, &["snapshots=50", "nodes=6", "think_time=30ms"]);
 }
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_full_scan_detects_violations(&LAB, &["just_ask=on"], &["conservation"]);
+    assert_full_scan_detects_violations(&LAB, &["no_markers=on"], &["conservation"]);
 }

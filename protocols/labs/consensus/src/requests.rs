@@ -155,8 +155,8 @@ pub fn parse_request(verb: &str, args: &[Arc<str>]) -> Result<StoreRequest, Stri
             let (key, value) = parse_key_value(pair, &format!("{verb} c1 list=milk"))?;
             match verb {
                 "put" => Operation::Put { key, value },
-                "append" => Operation::Append { key, value },
-                _ => Operation::Append { key, value: format!("{LIST_ITEM_SEPARATOR}{value}").into() },
+                "append" => Operation::AppendRequest { key, value },
+                _ => Operation::AppendRequest { key, value: format!("{LIST_ITEM_SEPARATOR}{value}").into() },
             }
         }
         ("cas", [key, from, to]) => compare_and_set(require_non_empty(key)?, from, to)?,

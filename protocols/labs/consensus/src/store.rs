@@ -30,15 +30,14 @@ pub enum Operation {
     #[says("swap {}", self.short_label())]
     Cas { key: Arc<str>, from: Option<Arc<str>>, to: Arc<str> },
     /// Appends text, or the next item of a list, to a key's value.
-    #[named("extend")]
     #[says("{} {}", if value.starts_with(LIST_ITEM_SEPARATOR) { "add" } else { "append" }, self.short_label())]
-    Append { key: Arc<str>, value: Arc<str> },
+    AppendRequest { key: Arc<str>, value: Arc<str> },
 }
 
 impl Operation {
     pub fn key(&self) -> &Arc<str> {
         use Operation::*;
-        let (Get { key } | Put { key, .. } | Cas { key, .. } | Append { key, .. }) = self;
+        let (Get { key } | Put { key, .. } | Cas { key, .. } | AppendRequest { key, .. }) = self;
         key
     }
 
@@ -49,7 +48,7 @@ impl Operation {
             Operation::Get { .. } => "read",
             Operation::Put { .. } => "write",
             Operation::Cas { .. } => "cas",
-            Operation::Append { .. } => "append",
+            Operation::AppendRequest { .. } => "append",
         }
     }
 
@@ -62,7 +61,7 @@ impl Operation {
     pub fn arguments_in_history(&self) -> Vec<Value> {
         match self {
             Operation::Get { .. } => Vec::new(),
-            Operation::Put { value, .. } | Operation::Append { value, .. } => vec![value.to_value()],
+            Operation::Put { value, .. } | Operation::AppendRequest { value, .. } => vec![value.to_value()],
             Operation::Cas { from, to, .. } => vec![from.to_value(), to.to_value()],
         }
     }
@@ -74,7 +73,7 @@ impl Operation {
         match self {
             Operation::Get { key } => key.to_string(),
             Operation::Put { value, .. } => format!("{prefix}{value}"),
-            Operation::Append { value, .. } => match value.strip_prefix(LIST_ITEM_SEPARATOR) {
+            Operation::AppendRequest { value, .. } => match value.strip_prefix(LIST_ITEM_SEPARATOR) {
                 Some(word) => format!("{prefix}{word}"),
                 None => format!("{prefix}…{value}"),
             },
@@ -125,9 +124,8 @@ pub enum Response {
 }
 
 impl Response {
-    /// Returns the text that the run's trace records for this response, such as `ok` or `too late`. The text must never change,
-    /// because trace hashes include it and goals match against it.
-    pub(crate) fn trace_text(&self) -> String {
+    /// The response in as few words as possible, such as `ok` or `too late`.
+    pub(crate) fn summary(&self) -> String {
         match self {
             Response::Done => "ok".to_owned(),
             Response::Value(value) => format_optional_value(value).into_owned(),
@@ -222,7 +220,7 @@ impl KeyValueStore {
         let new_value = match operation {
             Operation::Get { key } => return Response::Value(self.get(key).cloned()),
             Operation::Put { value, .. } => Arc::clone(value),
-            Operation::Append { key, value } => match self.get(key) {
+            Operation::AppendRequest { key, value } => match self.get(key) {
                 Some(old) => format!("{old}{value}").into(),
                 None => Arc::clone(value),
             },
@@ -268,7 +266,7 @@ mod tests {
         assert_eq!(put("x").short_label(), "x=milk");
         let swap = Operation::Cas { key: DEFAULT_KEY.into(), from: None, to: "tea".into() };
         assert_eq!(swap.label(), "swap nothing→tea");
-        let append = |value: &str| Operation::Append { key: DEFAULT_KEY.into(), value: value.into() };
+        let append = |value: &str| Operation::AppendRequest { key: DEFAULT_KEY.into(), value: value.into() };
         assert_eq!((append("s").label(), append(" tea").label()), ("append …s".into(), "add tea".into()));
     }
 
@@ -276,7 +274,7 @@ mod tests {
     fn appends_extend_a_value() {
         let mut store = KeyValueStore::default();
         for (sequence, value) in [(1, "a"), (2, "b")] {
-            let operation = Operation::Append { key: "x".into(), value: value.into() };
+            let operation = Operation::AppendRequest { key: "x".into(), value: value.into() };
             assert_eq!(store.apply(&command(sequence, operation)), Response::Done);
         }
         assert_eq!(store.get("x").map(|v| &**v), Some("ab"));
@@ -286,7 +284,7 @@ mod tests {
     fn words_are_added_to_a_list() {
         let mut store = KeyValueStore::default();
         for (sequence, value) in [(1, " rice"), (2, " milk")] {
-            let operation = Operation::Append { key: DEFAULT_KEY.into(), value: value.into() };
+            let operation = Operation::AppendRequest { key: DEFAULT_KEY.into(), value: value.into() };
             assert_eq!(store.apply(&command(sequence, operation)), Response::Done);
         }
         assert_eq!(format_optional_value(&store.get(DEFAULT_KEY).cloned()), "rice, milk");

@@ -15,7 +15,11 @@ tests::conformance!(LAB);
 /// selfishly.
 #[test]
 fn twelve_confirmations_defeat_a_double_spender() {
-    assert_guarantees_hold_under_chaos(&LAB, 100, &["nodes=12", "power=8", "depth=12", "give_up=10s"]);
+    assert_guarantees_hold_under_chaos(
+        &LAB,
+        100,
+        &["nodes=12", "hash_rate=8", "confirmations=12", "client_deadline=10s"],
+    );
 }
 
 #[test]
@@ -25,19 +29,15 @@ fn the_signed_log_tolerates_a_byzantine_operator() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_full_scan_detects_violations(
-        &LAB,
-        &["deliver_too_soon=on"],
-        &[Invariant::DeliveredGoodsArePaid.name()],
-    );
+    assert_full_scan_detects_violations(&LAB, &["deliver_too_soon=on"], &[Invariant::PaymentFinality.name()]);
 }
 
 /// The shop delivers on the losing side of a partition. After the reorganisation, the only miner with the payment restarts.
 fn payment_is_orphaned(set: &[&str], more: &[&str]) -> FinishedRun {
     let commands = [
-        "0s cut n6 n7 | n1 n2 n3 n4 n5",
+        "0s partition n6 n7 | n1 n2 n3 n4 n5",
         "100ms buy c1 tea",
-        "20s mend",
+        "20s reconnect",
         "20.05s crash n6",
         "20.1s restart n6",
     ];
@@ -52,7 +52,7 @@ fn payment_is_orphaned(set: &[&str], more: &[&str]) -> FinishedRun {
 fn is_confirmed_again(played: &FinishedRun) -> bool {
     let view = played.simulation.view();
     let shop = view.actor(ActorId::node(7)).unwrap();
-    let waiting = shop.fields.iter().find(|field| field.id == "waiting").unwrap();
+    let waiting = shop.fields.iter().find(|field| field.id == "mempool").unwrap();
     !waiting.value.contains("tea")
 }
 
@@ -68,17 +68,22 @@ fn the_shop_rebroadcasts_a_payment_that_a_reorganisation_removed() {
 fn a_payment_that_never_returns_to_the_chain_breaks_delivered_is_paid() {
     let broken = payment_is_orphaned(&["rebroadcast=off"], &[]).violations();
     assert!(
-        matches!(&broken[..], [("delivered-is-paid", why)] if why.contains("still missing")),
+        matches!(&broken[..], [("payment-finality", why)] if why.contains("still missing")),
         "{broken:?}"
     );
     let claims = LAB.claims(&parameters_with_overrides(&LAB, &["rebroadcast=off"]));
-    assert!(claims.iter().all(|claim| claim.guarantee != "delivered-is-paid"));
+    assert!(claims.iter().all(|claim| claim.guarantee != "payment-finality"));
 }
 
 #[test]
 fn the_wallet_survives_a_restart_of_the_shop() {
-    let restarts = ["20.01s cut n7->n1", "20.01s cut n7->n2", "20.01s cut n7->n3", "20.01s cut n7->n4"];
-    let rest = ["20.01s cut n7->n5", "20.01s cut n7->n6", "24s crash n7", "24.1s heal"];
+    let restarts = [
+        "20.01s partition n7->n1",
+        "20.01s partition n7->n2",
+        "20.01s partition n7->n3",
+        "20.01s partition n7->n4",
+    ];
+    let rest = ["20.01s partition n7->n5", "20.01s partition n7->n6", "24s crash n7", "24.1s heal"];
     let commands = [restarts, rest].concat();
     assert_eq!(payment_is_orphaned(&[], &commands).violations(), []);
     assert_eq!(payment_is_orphaned(&["rebroadcast=off"], &commands).violations().len(), 1);
@@ -87,17 +92,17 @@ fn the_wallet_survives_a_restart_of_the_shop() {
 /// With two witnesses, the operator shows the shop's log to one of them.
 #[test]
 fn a_sale_that_no_majority_of_witnesses_backs_is_unpaid() {
-    let set = ["ledger=log", "nodes=3", "load=off", "nobody_compares=on"];
-    let commands = ["100ms lie n1 split-view to n2 n4", "200ms buy c1 tea"];
+    let set = ["ledger=log", "nodes=3", "load=off", "no_witnesses=on"];
+    let commands = ["100ms byzantine n1 split-view to n2 n4", "200ms buy c1 tea"];
     let broken =
         run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(500), &set, &commands))
             .violations();
-    assert!(matches!(&broken[..], [("delivered-is-paid", _)]), "{broken:?}");
+    assert!(matches!(&broken[..], [("payment-finality", _)]), "{broken:?}");
 }
 
 #[test]
 fn one_log_is_not_guaranteed_against_an_operator_that_lies() {
     let claims = LAB.claims(&parameters_with_overrides(&LAB, &["ledger=log"]));
-    let one_log = claims.iter().find(|claim| claim.guarantee == "one-log").unwrap();
+    let one_log = claims.iter().find(|claim| claim.guarantee == "log-consistency").unwrap();
     assert!(!one_log.tolerates.contains(&sim::lab::FaultClass::Lies { limit: 1 }));
 }

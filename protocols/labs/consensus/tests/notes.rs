@@ -12,20 +12,20 @@ fn notes(lab: &dyn Lab, set: &str) -> Vec<String> {
 fn consistent_settings_get_no_note() {
     for lab in [&raft::LAB as &dyn Lab, &paxos::LAB, &pbft::LAB, &blocks::LAB] {
         assert_eq!(notes(lab, ""), [""; 0]);
-        assert_eq!(notes(lab, "clients=5 think=1s"), [""; 0]);
+        assert_eq!(notes(lab, "clients=5 think_time=1s"), [""; 0]);
     }
     assert_eq!(notes(&raft::LAB, "reads=lease"), [""; 0]);
-    assert_eq!(notes(&blocks::LAB, "ledger=log nobody_compares=on"), [""; 0]);
+    assert_eq!(notes(&blocks::LAB, "ledger=log no_witnesses=on"), [""; 0]);
 }
 
 #[test]
 fn each_conflict_gets_one_note_that_says_what_the_run_does() {
     let conflicts: [(&dyn Lab, &str, &str); 18] = [
         (&raft::LAB, "election_min=2s", "election_max=2s"),
-        (&raft::LAB, "reads=lease sticky=off", "leader_stickiness=on"),
+        (&raft::LAB, "reads=lease leader_stickiness=off", "leader_stickiness=on"),
         (&raft::LAB, "lease_under_drift=on", "check_quorum=off"),
         (&raft::LAB, "commit_old_terms=on batch=9", "batch=1"),
-        (&raft::LAB, "snapshot_every=0 trailing=5", "trailing_logs has no effect"),
+        (&raft::LAB, "snapshot_every=0 trailing_logs=5", "trailing_logs has no effect"),
         (&raft::LAB, "heartbeat=1s", "longer than election_min"),
         (&raft::LAB, "reads_share=70 cas_share=50", "cas_share=30"),
         (&paxos::LAB, "stale_promises=on patience=1s", "backoff=40ms"),
@@ -35,10 +35,10 @@ fn each_conflict_gets_one_note_that_says_what_the_run_does() {
         (&pbft::LAB, "weak_reads=on", "reads=direct"),
         (&pbft::LAB, "timers_for_small_messages=on", "bandwidth=0 is not unlimited"),
         (&pbft::LAB, "three_f=on", "n4 takes no part"),
-        (&blocks::LAB, "deliver_too_soon=on depth=9", "confirmations=1"),
-        (&blocks::LAB, "ledger=log forget_undone=on", "ledger=chain"),
-        (&blocks::LAB, "sign_too_soon=on", "ledger=log"),
-        (&blocks::LAB, "ledger=log depth=9", "ignores confirmations=9"),
+        (&blocks::LAB, "deliver_too_soon=on confirmations=9", "confirmations=1"),
+        (&blocks::LAB, "ledger=log forget_reorged_payments=on", "ledger=chain"),
+        (&blocks::LAB, "sign_before_fsync=on", "ledger=log"),
+        (&blocks::LAB, "ledger=log confirmations=9", "ignores confirmations=9"),
     ];
     for (lab, set, expected) in conflicts {
         let notes = notes(lab, set);

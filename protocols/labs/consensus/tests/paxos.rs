@@ -9,7 +9,7 @@ tests::conformance!(LAB);
 
 #[test]
 fn guarantees_hold_with_duelling_proposers() {
-    assert_guarantees_hold_under_chaos(&LAB, 60, &["patience=20ms", "clients=8", "think=30ms"]);
+    assert_guarantees_hold_under_chaos(&LAB, 60, &["patience=20ms", "clients=8", "think_time=30ms"]);
     assert_guarantees_hold_under_chaos(
         &LAB,
         60,
@@ -19,9 +19,5 @@ fn guarantees_hold_with_duelling_proposers() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_full_scan_detects_violations(
-        &LAB,
-        &["first_report=on"],
-        &[Invariant::OneValueChosenPerSlot.name()],
-    );
+    assert_full_scan_detects_violations(&LAB, &["first_report=on"], &[Invariant::Agreement.name()]);
 }

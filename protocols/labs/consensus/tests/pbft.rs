@@ -51,18 +51,19 @@ fn guarantees_hold_with_small_checkpoint_intervals_and_windows() {
     assert_guarantees_hold_under_chaos(
         &LAB,
         60,
-        &["checkpoint_every=1", "window=1", "clients=4", "think=20ms", "keys=3"],
+        &["checkpoint_every=1", "window=1", "clients=4", "think_time=20ms", "keys=3"],
     );
     assert_guarantees_hold_under_chaos(
         &LAB,
         40,
-        &["checkpoint_every=3", "window=5", "patience=60ms", "status=30ms"],
+        &["checkpoint_every=3", "window=5", "patience=60ms", "status_interval=30ms"],
     );
 }
 
 #[test]
 fn guarantees_hold_with_zero_latency_and_a_checkpoint_per_request() {
-    let still = ["latency_min=0s", "latency_max=0s", "sync_min=0s", "sync_max=0s", "work=0s", "think=1ms"];
+    let still =
+        ["latency_min=0s", "latency_max=0s", "sync_min=0s", "sync_max=0s", "work=0s", "think_time=1ms"];
     let busy = ["f=2", "clients=12", "checkpoint_every=1", "window=1", "patience=5ms", FAST_SIGNATURES];
     let set = [&still[..], &busy].concat();
     let played = run_to_end(
@@ -105,10 +106,10 @@ fn a_primary_that_ignores_one_client_is_replaced() {
         let since = Time::millis(1_000);
         (longest_outage(&played, ActorId::client(2), since), stalled(&played, since))
     };
-    let lie = "1s lie n1 ignore to c2";
+    let lie = "1s byzantine n1 censor to c2";
     assert!(ignored(lie, &[]).0 < Span::secs(2));
     assert!(ignored(lie, &["f=2"]).0 < Span::secs(2));
-    let (silence, stalled) = ignored(lie, &["any_progress_calms=on"]);
+    let (silence, stalled) = ignored(lie, &["timer_reset_by_any_request=on"]);
     assert!(silence > Span::secs(25) && stalled, "the others' requests keep the backups calm: {silence}");
 }
 
@@ -116,7 +117,7 @@ fn a_primary_that_ignores_one_client_is_replaced() {
 #[test]
 fn a_client_that_the_primary_does_not_hear_is_served() {
     let commands = [
-        "1s cut c1→n1",
+        "1s partition c1→n1",
         "1s drop next 9999 n2→n1 put",
         "1s drop next 9999 n3→n1 put",
         "1s drop next 9999 n4→n1 put",
@@ -127,14 +128,21 @@ fn a_client_that_the_primary_does_not_hear_is_served() {
         longest_outage(&played, ActorId::client(1), Time::millis(1_000))
     };
     assert!(unheard(&[]) < Span::secs(2));
-    assert!(unheard(&["any_progress_calms=on"]) > Span::secs(25));
+    assert!(unheard(&["timer_reset_by_any_request=on"]) > Span::secs(25));
 }
 
 /// The values “lies”, “milk” and “lies” are written in turn, and n4 always reports “lies”. The three replicas that report this
 /// value refer to two different writes. A read that trusted them would be followed by a read that returns “milk”.
 #[test]
 fn a_direct_read_tells_two_writes_of_the_same_value_apart() {
-    let set = ["reads=direct", "load=off", "patience=10s", "status=10s", "timeout=10s", "give_up=20s"];
+    let set = [
+        "reads=direct",
+        "load=off",
+        "patience=10s",
+        "status_interval=10s",
+        "timeout=10s",
+        "client_deadline=20s",
+    ];
     let commands = [
         "100ms put c1 list=lies",
         "900ms link n1→n3 delay 500ms",
@@ -147,9 +155,9 @@ fn a_direct_read_tells_two_writes_of_the_same_value_apart() {
         "1250ms drop next 99 n2→n3",
         "1250ms drop next 99 n4→n3",
         "1250ms put c2 list=lies",
-        "1390ms lie n4 falsify",
+        "1390ms byzantine n4 falsify",
         "1400ms get c1 list",
-        "1500ms lie n4 off",
+        "1500ms byzantine n4 off",
         "1750ms get c1 list",
     ];
     let played = run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, END, &set, &commands));
@@ -187,7 +195,7 @@ fn long_signatures_need_timers_that_fit_the_link() {
         answers.filter_map(|answer| answer.completed).max().unwrap()
     };
     let small = "timers_for_small_messages=on";
-    let by_hand = [small, "status=4s", "patience=2s", "patience_max=16s"];
+    let by_hand = [small, "status_interval=4s", "patience=2s", "view_change_timeout_max=16s"];
     let real = ["signatures=ml-dsa-44", "bandwidth=125"];
     let played = ["signatures=ml-dsa-65", "bandwidth=169"];
     // Real post-quantum signatures are slow to compute.
@@ -217,11 +225,11 @@ fn a_forged_reply_to_a_direct_read_is_not_a_true_answer() {
     let broken = |asked: &str| {
         let set = [FAST_SIGNATURES, "reads=direct", "first_reply=on", "load=off"];
         let commands =
-            ["0.1s put c1 list=milk", "0.5s lie n4 falsify", &format!("0.6s get c1 list to {asked}")];
+            ["0.1s put c1 list=milk", "0.5s byzantine n4 falsify", &format!("0.6s get c1 list to {asked}")];
         run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(1_000), &set, &commands))
             .violations()
     };
     assert_eq!(broken("n3"), []);
     let broken = broken("n4");
-    assert!(matches!(&broken[..], [("what a client believes was executed", _)]), "{broken:?}");
+    assert!(matches!(&broken[..], [("correct-results", _)]), "{broken:?}");
 }

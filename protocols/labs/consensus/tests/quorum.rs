@@ -36,7 +36,7 @@ fn elections(played: &FinishedRun) -> usize {
 /// The leader, n1, can send to every node but receives nothing.
 #[test]
 fn a_leader_that_receives_nothing_steps_down() {
-    let (deaf, from) = (["1.2s cut n2 n3 n4 n5→n1"], Time::millis(1_200));
+    let (deaf, from) = (["1.2s partition n2 n3 n4 n5→n1"], Time::millis(1_200));
     assert!(longest_outage(&played(27, &[], &deaf), from) < 3.0);
     let before = played(27, &["check_quorum=off"], &deaf);
     assert!(longest_outage(&before, from) > 25.0, "the others follow it for ever");
@@ -46,10 +46,10 @@ fn a_leader_that_receives_nothing_steps_down() {
 /// Howard and Abraham's first example: n1, n2 and n3 are connected, n4 reaches only n2, and n5 only n3.
 #[test]
 fn nodes_that_cannot_reach_the_leader_do_not_depose_it() {
-    let partial = ["100ms fire n3 election", "2s cut n4 | n1 n3 n5", "2s cut n5 | n1 n2 n4"];
+    let partial = ["100ms fire n3 election", "2s partition n4 | n1 n3 n5", "2s partition n5 | n1 n2 n4"];
     for seed in 1..pick_by_test_depth(2, 6) {
         assert_eq!(elections(&played(seed, &[], &partial)), 1, "seed {seed}");
-        let plain = played(seed, &["prevote=off", "sticky=off", "check_quorum=off"], &partial);
+        let plain = played(seed, &["prevote=off", "leader_stickiness=off", "check_quorum=off"], &partial);
         assert!(elections(&plain) > 15, "seed {seed}");
     }
 }
@@ -59,7 +59,7 @@ fn nodes_that_cannot_reach_the_leader_do_not_depose_it() {
 #[test]
 fn a_leader_that_reaches_only_one_follower_steps_down() {
     let (partial, from) =
-        (["100ms fire n4 election", "2s crash n5", "2s cut n4 | n1 n3"], Time::millis(2_000));
+        (["100ms fire n4 election", "2s crash n5", "2s partition n4 | n1 n3"], Time::millis(2_000));
     for seed in 1..pick_by_test_depth(2, 6) {
         assert!(longest_outage(&played(seed, &[], &partial), from) < 4.0, "seed {seed}");
         let without = played(seed, &["check_quorum=off"], &partial);
@@ -72,7 +72,7 @@ fn a_leader_that_reaches_only_one_follower_steps_down() {
 fn a_leader_says_why_it_still_leads() {
     let why = |set: &[&str], seconds: u64| {
         let end = Time::millis(seconds * 100);
-        let deaf: &[&str] = if set == ["nodes=1"] { &[] } else { &["1.2s cut n2 n3 n4 n5→n1"] };
+        let deaf: &[&str] = if set == ["nodes=1"] { &[] } else { &["1.2s partition n2 n3 n4 n5→n1"] };
         let view = run_to_end(
             &LAB,
             build_run_setup(&LAB, 27, ChaosLevel::None, end, &[&["load=off"], set].concat(), deaf),
@@ -80,7 +80,7 @@ fn a_leader_says_why_it_still_leads() {
         .simulation
         .view();
         let n1 = view.actor(ActorId::node(1)).unwrap();
-        n1.fields.iter().find(|field| field.id == "leads").map(|field| field.value.clone())
+        n1.fields.iter().find(|field| field.id == "leader-reason").map(|field| field.value.clone())
     };
     assert!(why(&[], 11).unwrap().starts_with("a majority last responded at 1.0"));
     let waits = why(&[], 17).unwrap();

@@ -19,21 +19,25 @@ fn entries_kept_behind_a_snapshot_are_safe_too() {
     assert_guarantees_hold_under_chaos(
         &LAB,
         60,
-        &["snapshot_every=5", "trailing=12", "churn=300ms", "spares=2"],
+        &["snapshot_every=5", "trailing_logs=12", "membership_churn=300ms", "spares=2"],
     );
 }
 
 #[test]
 fn guarantees_hold_without_pre_vote_during_membership_changes() {
-    for set in [&["prevote=off"][..], &["sticky=off"], &["prevote=off", "sticky=off"]] {
+    for set in [&["prevote=off"][..], &["leader_stickiness=off"], &["prevote=off", "leader_stickiness=off"]] {
         assert_guarantees_hold_under_chaos(&LAB, 60, &[set, &["spares=2", "keys=3", "clients=4"]].concat());
     }
-    assert_guarantees_hold_under_chaos(&LAB, 60, &["nodes=3", "spares=2", "churn=200ms", "snapshot_every=5"]);
+    assert_guarantees_hold_under_chaos(
+        &LAB,
+        60,
+        &["nodes=3", "spares=2", "membership_churn=200ms", "snapshot_every=5"],
+    );
 }
 
 #[test]
 fn guarantees_hold_with_slow_replication() {
-    assert_guarantees_hold_under_chaos(&LAB, 80, &["eager=off", "batch=1", "churn=300ms"]);
+    assert_guarantees_hold_under_chaos(&LAB, 80, &["eager=off", "batch=1", "membership_churn=300ms"]);
 }
 
 #[test]
@@ -48,8 +52,9 @@ fn guarantees_hold_when_candidates_request_votes_before_fsync() {
 
 #[test]
 fn guarantees_hold_with_zero_latency_and_constant_churn() {
-    let still = ["latency_min=0s", "latency_max=0s", "sync_min=0s", "sync_max=0s", "work=0s", "think=1ms"];
-    let busy = ["nodes=9", "clients=12", "churn=1ms", "snapshot_every=1", "batch=1"];
+    let still =
+        ["latency_min=0s", "latency_max=0s", "sync_min=0s", "sync_max=0s", "work=0s", "think_time=1ms"];
+    let busy = ["nodes=9", "clients=12", "membership_churn=1ms", "snapshot_every=1", "batch=1"];
     let set = [&still[..], &busy].concat();
     let played = run_to_end(
         &LAB,
@@ -79,8 +84,8 @@ fn byzantine_nodes_break_guarantees_without_aborting_the_run() {
             broken.insert(played.main_guarantee_verdict());
         }
         let breaks: &[&str] = match *lie {
-            "equivocate" | "swap" => &["not linearizable", "all apply the same entry at an index"],
-            "vote-twice" => &["at most one vote a term"],
+            "equivocate" | "forge-entries" => &["not linearizable", "state-machine-safety"],
+            "vote-twice" => &["one-vote-per-term"],
             _ => &[],
         };
         assert!(breaks.iter().all(|name| broken.contains(*name)), "{lie}: {broken:?}");
@@ -141,8 +146,6 @@ fn a_wiped_leader_loses_a_write_in_a_lower_or_equal_term() {
             _ => None,
         });
         assert_eq!(terms.collect::<Vec<_>>(), [1, 2, expected_term]);
-        assert!(
-            played.violations().iter().any(|(name, _)| *name == Invariant::AcknowledgedWriteSurvives.name())
-        );
+        assert!(played.violations().iter().any(|(name, _)| *name == Invariant::Durability.name()));
     }
 }

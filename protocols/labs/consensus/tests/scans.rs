@@ -31,7 +31,7 @@ fn scanned(lab: &'static dyn Lab, seconds: u64, set: &[&str], commands: &[&str])
 fn the_raft_scan_finds_logs_that_a_lying_leader_made_different() {
     use raft::checks::invariants::Invariant::{LogMatching, StateMachineSafety};
     assert_eq!(scanned(&raft::LAB, 3, &[], &[]), BTreeSet::new());
-    let found = scanned(&raft::LAB, 3, &[], &["1s lie @leader equivocate"]);
+    let found = scanned(&raft::LAB, 3, &[], &["1s byzantine @leader equivocate"]);
     assert_eq!(found, [LogMatching.name(), StateMachineSafety.name()].into());
 }
 
@@ -45,7 +45,7 @@ fn the_raft_scan_finds_leaders_elected_by_nodes_that_lost_their_disks() {
         "2s disk n2 wipe",
         "2s restart n1",
         "2s restart n2",
-        "2s cut n3 | n1 n2",
+        "2s partition n3 | n1 n2",
         "3.5s crash n1",
         "3.6s restart n1",
     ];
@@ -55,15 +55,12 @@ fn the_raft_scan_finds_leaders_elected_by_nodes_that_lost_their_disks() {
 
 #[test]
 fn the_pbft_scan_finds_replicas_that_weak_quorums_let_diverge() {
-    use pbft::checks::invariants::Invariant::{Agreement, CheckpointStatesMatch, OnePreparedRequestPerSlot};
+    use pbft::checks::invariants::Invariant::{Agreement, CheckpointAgreement, UniquePrepare};
     let found = |quorums, checkpoints| {
-        scanned(&pbft::LAB, 2, &["signatures=tags", quorums, checkpoints], &["0s lie n1 equivocate"])
+        scanned(&pbft::LAB, 2, &["signatures=tags", quorums, checkpoints], &["0s byzantine n1 equivocate"])
     };
     assert_eq!(found("weak_quorums=off", "checkpoint_every=1"), BTreeSet::new());
-    assert!(found("weak_quorums=on", "checkpoint_every=1").contains(CheckpointStatesMatch.name()));
+    assert!(found("weak_quorums=on", "checkpoint_every=1").contains(CheckpointAgreement.name()));
     let found = found("weak_quorums=on", "checkpoint_every=10");
-    assert!(
-        found.contains(Agreement.name()) && found.contains(OnePreparedRequestPerSlot.name()),
-        "{found:?}"
-    );
+    assert!(found.contains(Agreement.name()) && found.contains(UniquePrepare.name()), "{found:?}");
 }

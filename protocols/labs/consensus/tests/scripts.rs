@@ -36,7 +36,7 @@ const RAFT: ScriptConfig = ScriptConfig {
         "work=0s",
         "election_max=3s",
     ],
-    hidden_fact_names: &["applied", "asked", "follows", "granted", "denied"],
+    hidden_fact_names: &["applied", "request-sent", "follows", "granted", "denied"],
     format_actor: named,
     try_custom_command: raft_command,
 };
@@ -53,7 +53,7 @@ const PBFT: ScriptConfig = ScriptConfig {
         "sync_max=2ms",
         "work=0s",
     ],
-    hidden_fact_names: &["asked"],
+    hidden_fact_names: &["request-sent"],
     format_actor: named,
     try_custom_command: pbft_command,
 };
@@ -62,7 +62,7 @@ const PAXOS: ScriptConfig = ScriptConfig {
     lab: &consensus::paxos::LAB,
     cluster_size_parameter: "nodes",
     default_setting_overrides: PBFT.default_setting_overrides,
-    hidden_fact_names: &["asked", "granted", "proposes", "accepts"],
+    hidden_fact_names: &["request-sent", "granted", "proposes", "accepts"],
     format_actor: named,
     try_custom_command: |script, words| {
         let known = *words == ["slots"];
@@ -78,14 +78,14 @@ const BLOCKS: ScriptConfig = ScriptConfig {
         "load=off",
         "clients=2",
         "block_time=600s",
-        "depth=2",
+        "confirmations=2",
         "latency_min=10ms",
         "latency_max=10ms",
         "sync_min=2ms",
         "sync_max=2ms",
         "work=0s",
     ],
-    hidden_fact_names: &["asked", "finds", "adds", "reads", "starts"],
+    hidden_fact_names: &["request-sent", "mines", "adds", "reads", "starts"],
     ..ScriptConfig::new(&consensus::blocks::LAB, "nodes")
 };
 

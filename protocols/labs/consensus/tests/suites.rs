@@ -108,7 +108,7 @@ fn leaders_are_partitioned_on_a_lossy_slow_network() {
             }
             let max_millis = if round % 10 == 0 { 500 } else { 26 };
             let span = scenario.draw.random_between(20, 620);
-            scenario.after_random(0, max_millis).command(&format!("cut @leader for {span}ms"));
+            scenario.after_random(0, max_millis).command(&format!("partition @leader for {span}ms"));
         }
         scenario.run_and_check(&["nodes=5", "clients=4"], 10);
     }
@@ -144,7 +144,7 @@ fn members_come_and_go_under_load() {
         scenario.after(Span::secs(1)).command("add n4");
         scenario.after(Span::millis(700)).command("add n5");
         scenario.after(Span::millis(700)).command("transfer n4");
-        scenario.after(Span::millis(700)).command("cut n5");
+        scenario.after(Span::millis(700)).command("partition n5");
         scenario.after(Span::millis(300)).command("remove n5");
         scenario.after(Span::millis(900)).command("mend");
         scenario.after(Span::millis(300)).command("remove @leader");
@@ -165,7 +165,7 @@ fn leaders_are_partitioned_ten_times() {
         scenario.after(Span::secs(1));
         for round in 0..10 {
             let other = scenario.random_node();
-            scenario.command("cut @leader for 1500ms");
+            scenario.command("partition @leader for 1500ms");
             scenario.degrade_links(other, &format!("delay {}ms for 1200ms", 200 + 100 * (round % 5)));
             scenario.after(Span::millis(2_200));
         }

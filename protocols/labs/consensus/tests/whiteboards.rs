@@ -40,7 +40,13 @@ fn assert_has(labels: &str, expected: &[&str]) {
 #[test]
 fn a_double_spend_shows_both_payments_and_the_orphaned_block() {
     let marked = |style| {
-        labels(&blocks::LAB, (1, 8_000), &["power=40", "deliver_too_soon=on"], &["1s lie n1 steal"], style)
+        labels(
+            &blocks::LAB,
+            (1, 8_000),
+            &["hash_rate=40", "deliver_too_soon=on"],
+            &["1s byzantine n1 double-spend"],
+            style,
+        )
     };
     assert_has(
         &marked(ItemStyle::Violation),
@@ -51,7 +57,7 @@ fn a_double_spend_shows_both_payments_and_the_orphaned_block() {
 
 #[test]
 fn a_forked_transparency_log_shows_the_conflicting_entry() {
-    let set = ["sync_max=60ms", "sync_min=60ms", "sign_too_soon=on"];
+    let set = ["sync_max=60ms", "sync_min=60ms", "sign_before_fsync=on"];
     let wrong = labels(
         &blocks::LAB,
         (1, 4_000),
@@ -64,7 +70,7 @@ fn a_forked_transparency_log_shows_the_conflicting_entry() {
 
 #[test]
 fn raft_shows_an_acknowledged_entry_that_no_log_holds() {
-    let commands = ["100ms fire n1 election", "1s cut n1 for 2s", "1s put c1 list=tea to n1"];
+    let commands = ["100ms fire n1 election", "1s partition n1 for 2s", "1s put c1 list=tea to n1"];
     let wrong = labels(
         &raft::LAB,
         (1, 5_000),
@@ -80,20 +86,20 @@ const MANUAL_RAFT: [&str; 8] = [
     "nodes=3",
     "load=off",
     "prevote=off",
-    "sticky=off",
+    "leader_stickiness=off",
     "check_quorum=off",
     "election_min=60s",
     "election_max=120s",
-    "give_up=200ms",
+    "client_deadline=200ms",
 ];
 
 #[test]
 fn raft_shows_a_vote_on_disk_and_a_second_vote_without_it() {
     let commands = [
-        "100ms cut n1 | n3",
+        "100ms partition n1 | n3",
         "200ms fire n1 election",
         // n2 must not get n1's first entry, or it would deny n3 because of n3's shorter log.
-        "240ms cut n1->n2",
+        "240ms partition n1->n2",
         "500ms crash n2",
         "600ms restart n2",
         "700ms fire n3 election",
@@ -115,10 +121,10 @@ fn raft_shows_a_vote_on_disk_and_a_second_vote_without_it() {
 fn raft_shows_the_leader_s_guess_and_then_the_entry_that_the_repair_deleted() {
     let commands = [
         "100ms fire n1 election",
-        "500ms cut n1",
+        "500ms partition n1",
         "600ms put c1 list=tea to n1",
         "1s fire n2 election",
-        "2s mend",
+        "2s reconnect",
     ];
     let marked = |millis, style| labels(&raft::LAB, (1, millis), &MANUAL_RAFT, &commands, style);
 
@@ -161,7 +167,7 @@ fn paxos_shows_both_chosen_values_and_the_stale_promise() {
         "stale_promises=on",
     ];
     let commands = [
-        "900ms cut n1 | n3",
+        "900ms partition n1 | n3",
         "1s put c1 list=milk to n1",
         "1.01s put c2 list=tea to n3",
         "1.055s delay n2→n1 promise by 10s",
@@ -177,7 +183,13 @@ fn paxos_shows_both_chosen_values_and_the_stale_promise() {
 #[test]
 fn pbft_shows_the_conflict_and_the_byzantine_primary_after_later_checkpoints() {
     let marked = |style| {
-        labels(&pbft::LAB, (25, 6_000), &["weak_quorums=on"], &["1.479s lie n1 swap to n4 for 953ms"], style)
+        labels(
+            &pbft::LAB,
+            (25, 6_000),
+            &["weak_quorums=on"],
+            &["1.479s byzantine n1 swap to n4 for 953ms"],
+            style,
+        )
     };
     assert_has(&marked(ItemStyle::Violation), &["read prepared", "flour executed"]);
     assert_has(&marked(ItemStyle::Leader), &["Byzantine n1"]);

@@ -14,7 +14,15 @@ const SWIM: ScriptConfig = ScriptConfig {
         "sync_max=1ms",
         "work=0s",
     ],
-    hidden_fact_names: &["pings", "looks", "reaches", "renews", "asked", "takes", "works"],
+    hidden_fact_names: &[
+        "pings",
+        "period-starts",
+        "ack-received",
+        "renews",
+        "request-sent",
+        "takes",
+        "works",
+    ],
     ..ScriptConfig::new(&membership::swim::LAB, "nodes")
 };
 

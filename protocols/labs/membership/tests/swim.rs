@@ -15,26 +15,26 @@ use tests::run_helpers::{
 /// n1 learns that n2 is dead at incarnation 3. Then it receives n3's delayed update that n2 is alive at incarnation 2.
 const OLD_NEWS: &[&str] = &[
     "1s crash n2",
-    "5s cut n2→n1",
-    "5s cut n4→n1",
+    "5s partition n2→n1",
+    "5s partition n4→n1",
     "5s hold n3→n1",
     "5.1s restart n2",
     "5.6s crash n2",
     "5.7s restart n2",
     "6.2s crash n2",
-    "12s mend n4→n1",
+    "12s reconnect n4→n1",
     "13s deliver n3→n1 ping",
     "13.1s deliver n3→n1 ping",
     "13.2s deliver n3→n1 ping",
 ];
 
-tests::conformance!(LAB, scan_fires_with = (&["nodes=4", "load=off", "old_news_revives=on"], OLD_NEWS));
+tests::conformance!(LAB, scan_fires_with = (&["nodes=4", "load=off", "stale_gossip_revives=on"], OLD_NEWS));
 
 #[test]
 fn nothing_breaks_with_heartbeats_or_without_helpers() {
     assert_guarantees_hold_under_chaos(&LAB, 60, &["detector=timeout"]);
     assert_guarantees_hold_under_chaos(&LAB, 60, &["detector=phi"]);
-    assert_guarantees_hold_under_chaos(&LAB, 60, &["helpers=0", "clients=4"]);
+    assert_guarantees_hold_under_chaos(&LAB, 60, &["indirect_probes=0", "clients=4"]);
 }
 
 /// This includes startup, because the time before the first heartbeat does not count as a gap.
@@ -46,7 +46,11 @@ fn there_are_no_false_positives_without_faults() {
                 &LAB,
                 build_run_setup(&LAB, seed, ChaosLevel::None, Time::millis(20_000), &[detector], &[]),
             );
-            assert_eq!(sim::kit::count_facts_named(&played.trace, "buries"), 0.0, "{detector}, seed {seed}");
+            assert_eq!(
+                sim::kit::count_facts_named(&played.trace, "declares-dead"),
+                0.0,
+                "{detector}, seed {seed}"
+            );
         }
     }
 }
@@ -80,7 +84,10 @@ fn a_scan_finds_what_old_news_revives() {
         });
         names.next().map(|(name, _)| name)
     };
-    assert_eq!((found("old_news_revives=on"), found("old_news_revives=off")), (Some("no-way-back"), None));
+    assert_eq!(
+        (found("stale_gossip_revives=on"), found("stale_gossip_revives=off")),
+        (Some("monotonic-incarnations"), None)
+    );
 }
 
 #[test]
@@ -97,7 +104,7 @@ fn run(seconds: u64, set: &[&str], commands: &[&str]) -> FinishedRun {
 fn phi_learns_that_heartbeats_get_lost() {
     let false_alarms = |pause| {
         let played = run(60, &["detector=phi", "load=off", pause], &["0s link all loss 10%"]);
-        sim::kit::count_facts_named(&played.trace, "buries")
+        sim::kit::count_facts_named(&played.trace, "declares-dead")
     };
     assert_eq!(false_alarms("acceptable_pause=3"), 0.0);
     let strict = false_alarms("acceptable_pause=0");
@@ -107,7 +114,7 @@ fn phi_learns_that_heartbeats_get_lost() {
 #[test]
 fn phi_still_finds_a_crashed_member() {
     let played = run(4, &["detector=phi", "load=off"], &["2s crash n2"]);
-    assert_eq!(sim::kit::count_facts_named(&played.trace, "buries"), 7.0);
+    assert_eq!(sim::kit::count_facts_named(&played.trace, "declares-dead"), 7.0);
 }
 
 /// Plain SWIM misses the gray failure, and the verdict says so.
@@ -117,9 +124,9 @@ fn a_member_with_a_broken_disk_answers_pings_unless_it_checks_the_disk() {
         let outcome = |check| {
             let played = run(6, &["clients=6", check], &[fault]);
             let names: Vec<_> = played.violations().into_iter().map(|(name, _)| name).collect();
-            (sim::kit::count_facts_named(&played.trace, "buries") > 0.0, names)
+            (sim::kit::count_facts_named(&played.trace, "declares-dead") > 0.0, names)
         };
-        assert_eq!(outcome("check_disk=off"), (false, vec!["alive-means-working"]), "{fault}");
+        assert_eq!(outcome("check_disk=off"), (false, vec!["no-gray-failure"]), "{fault}");
         assert_eq!(outcome("check_disk=on"), (true, vec![]), "{fault}");
     }
 }
@@ -127,8 +134,10 @@ fn a_member_with_a_broken_disk_answers_pings_unless_it_checks_the_disk() {
 #[test]
 fn old_news_revives_is_found_in_a_few_seeds() {
     let mut run = high_chaos_run(&LAB);
-    run.parameters.assign("old_news_revives=on").unwrap();
-    assert!((920_000..920_010).any(|seed| violated_guarantees(&run, seed).contains("no-way-back")));
+    run.parameters.assign("stale_gossip_revives=on").unwrap();
+    assert!(
+        (920_000..920_010).any(|seed| violated_guarantees(&run, seed).contains("monotonic-incarnations"))
+    );
 }
 
 #[test]
@@ -137,16 +146,16 @@ fn conflicting_settings_get_a_note() {
     assert!(
         notes(&[]).is_empty()
             && notes(&["nodes=3"]).is_empty()
-            && notes(&["detector=phi", "phi=3"]).is_empty()
+            && notes(&["detector=phi", "phi_threshold=3"]).is_empty()
     );
     assert!(LAB.setting_warnings(&sim::Parameters::defaults_at_revision(LAB.parameters(), 1)).is_empty());
     for (set, expected) in [
-        (&["detector=phi", "restart_at_one=on"][..], "uses detector=swim"),
-        (&["phi=3", "silence=2s"], "ignores heartbeat_timeout, phi_threshold"),
-        (&["patience=1s"], "ping_timeout=100ms"),
-        (&["suspicion=2"], "suspicion_min=2"),
-        (&["nodes=4", "helpers=5"], "indirect_probes=2"),
-        (&["detector=timeout", "silence=50ms"], "heartbeat_timeout is shorter than period"),
+        (&["detector=phi", "reset_incarnation=on"][..], "uses detector=swim"),
+        (&["phi_threshold=3", "heartbeat_timeout=2s"], "ignores heartbeat_timeout, phi_threshold"),
+        (&["ping_timeout=1s"], "ping_timeout=100ms"),
+        (&["suspicion_max=2"], "suspicion_min=2"),
+        (&["nodes=4", "indirect_probes=5"], "indirect_probes=2"),
+        (&["detector=timeout", "heartbeat_timeout=50ms"], "heartbeat_timeout is shorter than period"),
     ] {
         let notes = notes(set);
         assert!(matches!(&notes[..], [note] if note.contains(expected)), "{set:?}: {notes:?}");
@@ -157,7 +166,7 @@ fn conflicting_settings_get_a_note() {
 fn the_heartbeats_panel_tells_a_crash_from_a_network_fault() {
     let words_of_bars = |command: &str| {
         let end = Time::millis(4_000);
-        let set = ["nodes=2", "clients=0", "load=off", "detector=timeout", "silence=1s"];
+        let set = ["nodes=2", "clients=0", "load=off", "detector=timeout", "heartbeat_timeout=1s"];
         let played = run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, end, &set, &[command]));
         let past = TraceSoFar::new(&played.trace, EventId(played.trace.events.len() as u64), end, None);
 
@@ -166,5 +175,5 @@ fn the_heartbeats_panel_tells_a_crash_from_a_network_fault() {
         Vec::from_iter(heartbeats.items().into_iter().flat_map(|item| item.words.clone()))
     };
     assert_eq!(words_of_bars("1s crash n2"), ["expired", "undetected", "detection"]);
-    assert_eq!(words_of_bars("1s cut n2→n1"), ["network", "expired", "mistake"]);
+    assert_eq!(words_of_bars("1s partition n2→n1"), ["network", "expired", "mistake"]);
 }

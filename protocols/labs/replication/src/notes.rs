@@ -1,7 +1,6 @@
 //! Helpers for the labs' notes on settings that contradict each other or are overruled.
 
 use sim::Parameters;
-use sim::names::{DisplayNames, Name};
 
 /// Returns true if a setting differs from its default.
 pub(crate) fn differs_from_default(parameters: &Parameters, setting_id: &str) -> bool {
@@ -11,13 +10,12 @@ pub(crate) fn differs_from_default(parameters: &Parameters, setting_id: &str) ->
 /// Collects warnings for the user about settings of a run that contradict or override each other.
 pub(crate) struct SettingNotes<'a> {
     parameters: &'a Parameters,
-    names: DisplayNames,
     notes: Vec<String>,
 }
 
 impl<'a> SettingNotes<'a> {
-    pub fn new(parameters: &'a Parameters, names: &'static [Name]) -> Self {
-        Self { parameters, names: DisplayNames::new(names), notes: Vec::new() }
+    pub fn new(parameters: &'a Parameters) -> Self {
+        Self { parameters, notes: Vec::new() }
     }
 
     /// Adds a note that the setting `setting_id` has no effect because of the setting `overruling_id`, but only if `setting_id`
@@ -36,7 +34,7 @@ impl<'a> SettingNotes<'a> {
         let mut note = template.to_owned();
         for (index, spec) in self.parameters.specs().iter().enumerate() {
             let value = spec.format_value(self.parameters.value_at(index).unwrap_or(spec.default));
-            let assignment = self.names.format_setting_with_aliases(&format!("{}={value}", spec.id));
+            let assignment = format!("{}={value}", spec.id);
             note = note.replace(&format!("{{{}}}", spec.id), &assignment);
         }
         debug_assert!(!note.contains('{'), "unknown setting in “{note}”");

@@ -15,53 +15,64 @@ tests::conformance!(LAB);
 #[test]
 fn guarantees_hold_if_a_primary_waits_for_all() {
     let reached = assert_guarantees_hold_under_chaos(&LAB, 150, &["copies=primary"]);
-    assert!(reached.contains("a server returns"));
+    assert!(reached.contains("server-rejoins"));
     assert_guarantees_hold_under_chaos(
         &LAB,
         60,
-        &["copies=primary", "promote=next", "nodes=5", "clients=5", "think=60ms"],
+        &["copies=primary", "promote=next", "nodes=5", "clients=5", "think_time=60ms"],
     );
     // With a short failure timeout, a new primary is chosen before the others have learned of the previous one.
     assert_guarantees_hold_under_chaos(
         &LAB,
         100,
-        &["copies=primary", "promote=next", "nodes=5", "beat=20ms", "dead_after=150ms", "think=10ms"],
+        &[
+            "copies=primary",
+            "promote=next",
+            "nodes=5",
+            "beat=20ms",
+            "failure_timeout=150ms",
+            "think_time=10ms",
+        ],
     );
 }
 
 #[test]
 fn guarantees_hold_on_busy_chains_of_any_length() {
-    assert_guarantees_hold_under_chaos(&LAB, 40, &["nodes=7", "clients=6", "think=50ms"]);
+    assert_guarantees_hold_under_chaos(&LAB, 40, &["nodes=7", "clients=6", "think_time=50ms"]);
     assert_guarantees_hold_under_chaos(&LAB, 40, &["nodes=1"]);
-    assert_guarantees_hold_under_chaos(&LAB, 40, &["nodes=2", "reads=one", "think=50ms"]);
+    assert_guarantees_hold_under_chaos(&LAB, 40, &["nodes=2", "reads=one", "think_time=50ms"]);
 }
 
 #[test]
 fn a_scan_finds_violations() {
-    assert_full_scan_detects_violations(&LAB, &["resend_unchecked=on"], &["writes are taken once, in order"]);
-    assert_full_scan_detects_violations(&LAB, &["ok_from_head=on"], &["an acknowledged write survives"]);
+    assert_full_scan_detects_violations(&LAB, &["no_deduplication=on"], &["update-propagation"]);
+    assert_full_scan_detects_violations(&LAB, &["ack_before_replication=on"], &["durability"]);
 }
 
-const SURVIVES: &str = "an acknowledged write survives";
+const SURVIVES: &str = "durability";
 
 #[test]
 fn without_a_standby_wait_one_blocks_and_semi_sync_falls_back() {
     let outcome = |wait: &str, more: &[&str]| {
         let commands = [&["1s crash n2", "1s crash n3", "3s put c1 list=tea"], more].concat();
-        outcomes(&scripted(&LAB, 5, &format!("copies=primary wait={wait}"), &commands))[0]
+        outcomes(&scripted(&LAB, 5, &format!("copies=primary sync_standbys={wait}"), &commands))[0]
     };
     assert_ne!(outcome("one", &[]), OperationOutcome::Ok);
     assert_eq!(outcome("one", &["4s restart n2"]), OperationOutcome::Ok);
     assert_eq!(outcome("semi-sync", &[]), OperationOutcome::Ok);
-    assert_guarantees_hold_under_chaos(&LAB, 40, &["copies=primary", "wait=one"]);
-    assert_guarantees_hold_under_chaos(&LAB, 40, &["copies=primary", "wait=semi-sync"]);
+    assert_guarantees_hold_under_chaos(&LAB, 40, &["copies=primary", "sync_standbys=one"]);
+    assert_guarantees_hold_under_chaos(&LAB, 40, &["copies=primary", "sync_standbys=semi-sync"]);
 }
 
 #[test]
 fn a_write_that_a_deposed_primary_acknowledges_is_lost() {
-    let commands =
-        ["1s put c1 list=milk", "1.5s cut n1 | n2 n3 n4", "2.5s put c1 list=tea", "5s get c2 list to n2"];
-    for set in ["ok_from_head=on", "wait=none"] {
+    let commands = [
+        "1s put c1 list=milk",
+        "1.5s partition n1 | n2 n3 n4",
+        "2.5s put c1 list=tea",
+        "5s get c2 list to n2",
+    ];
+    for set in ["ack_before_replication=on", "sync_standbys=none"] {
         let played = scripted(&LAB, 6, &format!("copies=primary reads=one {set}"), &commands);
         assert_eq!(last_output(&played).as_deref(), Some("milk"), "{set}");
         assert_eq!((broken(&played), measure(&played, "lost")), (vec![SURVIVES], 1.0), "{set}");
@@ -72,14 +83,14 @@ fn a_write_that_a_deposed_primary_acknowledges_is_lost() {
 fn promoting_a_stale_standby_loses_only_asynchronous_writes() {
     let commands = [
         "1s put c1 list=milk",
-        "1.5s cut n1 | n3 for 1s",
+        "1.5s partition n1 | n3 for 1s",
         "1.6s put c1 list=tea",
         "2s promote n3",
         "4.5s get c2 list to n1",
     ];
     for (wait, read, lost) in [("none", "milk", 1.0), ("all", "tea", 0.0)] {
-        let played = scripted(&LAB, 5, &format!("copies=primary wait={wait}"), &commands);
-        assert!(facts(&played, "stands").iter().any(|fact| fact.starts_with("n3 is the primary")));
+        let played = scripted(&LAB, 5, &format!("copies=primary sync_standbys={wait}"), &commands);
+        assert!(facts(&played, "role-assigned").iter().any(|fact| fact.starts_with("n3 is the primary")));
         assert_eq!((last_output(&played).as_deref(), measure(&played, "lost")), (Some(read), lost), "{wait}");
     }
 }
@@ -90,7 +101,7 @@ fn manual_failovers_are_safe_under_chaos_if_the_primary_waits_for_all() {
         (1..40).map(|step| format!("{}ms promote n{}", step * 370, step % 3 + 1)).collect();
     let commands: Vec<&str> = commands.iter().map(String::as_str).collect();
     for seed in 0..pick_by_test_depth(1, 100) {
-        let set = ["copies=primary", "think=60ms"];
+        let set = ["copies=primary", "think_time=60ms"];
         let played = run_to_end(
             &LAB,
             build_run_setup(&LAB, seed, ChaosLevel::High, Time::millis(15_000), &set, &commands),
@@ -112,7 +123,7 @@ fn a_promotion_that_changes_nothing_says_why() {
         ("copies=primary", &["0.1s crash n2", "1s promote n2"], "n2 was removed"),
         (
             "copies=primary",
-            &["0.1s crash n2", "1s cut n1 | n2", "1s restart n2", "1.8s promote n2"],
+            &["0.1s crash n2", "1s partition n1 | n2", "1s restart n2", "1.8s promote n2"],
             "n2 has just rejoined",
         ),
     ] {
@@ -131,29 +142,29 @@ fn a_long_backlog_is_not_resent_at_every_heartbeat() {
         let faults = ["0.4s crash n3", "0.4s crash n2", "4s hold n1->n2"];
         let commands: Vec<&str> =
             puts.iter().map(String::as_str).chain(faults).chain(more.iter().copied()).collect();
-        scripted(&LAB, 5, "nodes=2 give_up=10ms", &commands)
+        scripted(&LAB, 5, "nodes=2 client_deadline=10ms", &commands)
     };
     let flights = run(&[]).simulation.view().in_flight;
     let resent: Vec<&str> = flights.iter().filter(|it| it.kind == "updates").map(|it| &*it.label).collect();
     assert!(!resent.is_empty() && resent.iter().all(|label| *label == "v249"), "{resent:?}");
-    let taken = facts(&run(&["4.2s restart n2", "4.3s release"]), "takes");
+    let taken = facts(&run(&["4.2s restart n2", "4.3s release"]), "appended");
     let [head, tail] = ["n1", "n2"].map(|node| taken.iter().filter(|fact| fact.starts_with(node)).count());
     assert!(head > 200 && tail == head, "n2 has {tail} of {head} writes");
 }
 
 #[test]
 fn the_whiteboard_marks_a_lost_write() {
-    let commands = ["1s cut n1 | n2 n3 n4", "1.1s put c1 list=tea to n1"];
+    let commands = ["1s partition n1 | n2 n3 n4", "1.1s put c1 list=tea to n1"];
     let wrong = |set| shown_as_wrong(&scripted(&LAB, 3, set, &commands));
-    assert_eq!(wrong("copies=primary wait=none")[..2], ["tea is missing", "write tea: ok (lost)"]);
+    assert_eq!(wrong("copies=primary sync_standbys=none")[..2], ["tea is missing", "write tea: ok (lost)"]);
     assert_eq!(wrong("copies=primary"), [""; 0]);
 }
 
 #[test]
 fn the_whiteboard_shows_a_dirty_version_and_its_query() {
     let commands =
-        ["0.1s put c1 list=tea", "0.4s cut n2→n3", "0.5s put c1 list=jam", "0.7s get c2 list to n1"];
-    let played = scripted(&LAB, 1, "dead_after=60s timeout=60s", &commands);
+        ["0.1s put c1 list=tea", "0.4s partition n2→n3", "0.5s put c1 list=jam", "0.7s get c2 list to n1"];
+    let played = scripted(&LAB, 1, "failure_timeout=60s timeout=60s", &commands);
     let replicas = panel_at_end(&played, "replicas");
     let Diagram::Graph(graph) = &replicas.diagram else { panic!("{replicas:?}") };
 
@@ -172,8 +183,9 @@ fn the_whiteboard_shows_a_dirty_version_and_its_query() {
 
 #[test]
 fn the_whiteboard_keeps_a_discarded_write_visible() {
-    let commands = ["1s cut n1 | n2 n3 n4", "1.1s put c1 list=tea to n1", "2.5s heal"];
-    let replicas = panel_at_end(&scripted(&LAB, 5, "copies=primary wait=none", &commands), "replicas");
+    let commands = ["1s partition n1 | n2 n3 n4", "1.1s put c1 list=tea to n1", "2.5s heal"];
+    let replicas =
+        panel_at_end(&scripted(&LAB, 5, "copies=primary sync_standbys=none", &commands), "replicas");
     let ghosts = replicas.items().into_iter().filter(|item| item.is_struck_out);
     assert_eq!(Vec::from_iter(ghosts.map(|ghost| &*ghost.text)), ["tea"]);
 }

@@ -9,18 +9,22 @@ tests::conformance!(LAB);
 
 #[test]
 fn guarantees_hold_under_contention() {
-    assert_guarantees_hold_under_chaos(&LAB, 60, &["clients=12", "think=30ms", "customers=1", "documents=1"]);
     assert_guarantees_hold_under_chaos(
         &LAB,
         60,
-        &["clients=8", "think=50ms", "fresh=bounded", "max_age=300ms", "poll=50ms"],
+        &["clients=12", "think_time=30ms", "tenants=1", "documents=1"],
+    );
+    assert_guarantees_hold_under_chaos(
+        &LAB,
+        60,
+        &["clients=8", "think_time=50ms", "freshness=bounded", "max_staleness=300ms", "poll_interval=50ms"],
     );
 }
 
 #[test]
 fn a_scan_finds_violations() {
-    assert_full_scan_detects_violations(&LAB, &["no_customer=on"], &["answers stay with their customer"]);
-    assert_full_scan_detects_violations(&LAB, &["mixed_models=on"], &["the answer is to the question"]);
+    assert_full_scan_detects_violations(&LAB, &["shared_answer_cache=on"], &["tenant-isolation"]);
+    assert_full_scan_detects_violations(&LAB, &["mixed_models=on"], &["correct-retrieval"]);
 }
 
 #[test]

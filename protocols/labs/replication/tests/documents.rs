@@ -13,8 +13,8 @@ tests::conformance!(LAB);
 
 #[test]
 fn guarantees_hold_under_constant_editing() {
-    assert_guarantees_hold_under_chaos(&LAB, 30, &["nodes=5", "think=40ms"]);
-    assert_guarantees_hold_under_chaos(&LAB, 30, &["nodes=2", "think=40ms"]);
+    assert_guarantees_hold_under_chaos(&LAB, 30, &["nodes=5", "think_time=40ms"]);
+    assert_guarantees_hold_under_chaos(&LAB, 30, &["nodes=2", "think_time=40ms"]);
 }
 
 /// An fsync that began while the disk was 100 times slower takes its full time, even if the fault heals in the meantime.
@@ -25,7 +25,7 @@ fn delivery_deadlines_allow_for_slow_fsyncs() {
 
 #[test]
 fn a_scan_finds_violations() {
-    assert_full_scan_detects_violations(&LAB, &["insert_newest_first=on"], &["words stay whole"]);
+    assert_full_scan_detects_violations(&LAB, &["insert_newest_first=on"], &["non-interleaving"]);
     assert_full_scan_detects_violations(&LAB, &["send_before_durable=on"], &["convergent"]);
 }
 
@@ -44,13 +44,13 @@ fn a_retried_add_succeeds_even_if_it_filled_the_list() {
     let outcomes: Vec<OperationOutcome> =
         run.trace.timeline.operations[398..].iter().map(|it| it.outcome).collect();
     assert_eq!(outcomes, [OperationOutcome::Ok, OperationOutcome::Ok, OperationOutcome::Failed]);
-    assert!(run.trace.facts.iter().any(|fact| fact.name == "recognised"));
+    assert!(run.trace.facts.iter().any(|fact| fact.name == "duplicate-detected"));
 }
 
 /// Returns the invariants that are violated when n1 makes `edit` while offline and n2 then saves a newer file.
 fn overwritten(first: &str, edit: &str) -> Vec<&'static str> {
     let (first, edit) = (format!("0.5s {first}"), format!("1.5s {edit}"));
-    let commands = [&first, "1s cut n1 | n2", &edit, "2s count c2 3", "3s mend"];
+    let commands = [&first, "1s partition n1 | n2", &edit, "2s count c2 3", "3s reconnect"];
     assert_eq!(broken(&scripted(&LAB, 6, "nodes=2", &commands)), [""; 0], "merging keeps {edit}");
     broken(&scripted(&LAB, 6, "nodes=2 newest_file_wins=on", &commands))
 }
@@ -58,14 +58,14 @@ fn overwritten(first: &str, edit: &str) -> Vec<&'static str> {
 #[test]
 fn lost_counts_tags_and_values_are_reported() {
     for edit in ["count c1 5", "tag c1 party", "put c1 shop=corner"] {
-        assert_eq!(overwritten("look c1", edit), ["nothing is lost"], "{edit}");
+        assert_eq!(overwritten("look c1", edit), ["no-lost-edits"], "{edit}");
     }
 }
 
 #[test]
 fn a_removed_tag_or_replaced_value_that_returns_is_reported() {
-    assert_eq!(overwritten("tag c1 party", "untag c1 party"), ["deleted stays deleted"]);
-    assert_eq!(overwritten("put c1 shop=corner", "put c1 shop=market"), ["later beats earlier"]);
+    assert_eq!(overwritten("tag c1 party", "untag c1 party"), ["no-resurrection"]);
+    assert_eq!(overwritten("put c1 shop=corner", "put c1 shop=market"), ["causal-overwrites"]);
 }
 
 #[test]
@@ -73,18 +73,18 @@ fn an_acknowledged_change_that_a_crash_undoes_is_reported() {
     // The device restarts while its acknowledgement is in flight, and then after it has arrived.
     for crash in ["1.015s", "1.1s"] {
         let (crash, restart) = (format!("{crash} crash n1 keep 0"), format!("{crash} restart n1"));
-        let commands = ["0.5s cut n1 | n2", "1s add c1 milk", &crash, &restart];
+        let commands = ["0.5s partition n1 | n2", "1s add c1 milk", &crash, &restart];
         let set = "nodes=2 latency_min=10ms latency_max=10ms sync_min=200ms sync_max=200ms";
         assert_eq!(broken(&scripted(&LAB, 3, set, &commands)), [""; 0]);
         let hasty = scripted(&LAB, 3, &format!("{set} send_before_durable=on"), &commands);
-        assert_eq!(broken(&hasty), ["nothing is lost"], "{crash}");
+        assert_eq!(broken(&hasty), ["no-lost-edits"], "{crash}");
     }
 }
 
 #[test]
 fn a_change_that_never_arrives_is_reported_when_nothing_else_happens() {
-    let commands = ["0.5s cut n1 | n2", "1s add c1 milk", "2s mend"];
-    assert_eq!(broken(&scripted(&LAB, 10, "nodes=2 send_once=on", &commands)), ["every change arrives"]);
+    let commands = ["0.5s partition n1 | n2", "1s add c1 milk", "2s reconnect"];
+    assert_eq!(broken(&scripted(&LAB, 10, "nodes=2 send_once=on", &commands)), ["eventual-delivery"]);
     assert_eq!(broken(&scripted(&LAB, 10, "nodes=2", &commands)), [""; 0]);
 }
 
@@ -92,16 +92,16 @@ fn a_change_that_never_arrives_is_reported_when_nothing_else_happens() {
 fn an_item_that_returns_after_every_device_saw_its_deletion_is_reported() {
     // A copy of the document that still has milk reaches n2 at about 15 s.
     let commands = [
-        "0.5s cut n1 | n2",
+        "0.5s partition n1 | n2",
         "1s add c1 milk",
         "4.9s link n1->n2 delay 10s",
-        "5s mend",
+        "5s reconnect",
         "6s link n1->n2 ok",
         "8s delete c1 milk",
         "12s add c1 tea",
     ];
-    let played = scripted(&LAB, 17, "nodes=2 forget_deletes_by_age=on forget_after=1s", &commands);
-    assert_eq!(broken(&played), ["deleted stays deleted", "convergent"]);
+    let played = scripted(&LAB, 17, "nodes=2 expire_tombstones=on tombstone_ttl=1s", &commands);
+    assert_eq!(broken(&played), ["no-resurrection", "convergent"]);
     assert_eq!(broken(&scripted(&LAB, 17, "nodes=2", &commands)), [""; 0]);
 }
 
@@ -109,7 +109,7 @@ fn an_item_that_returns_after_every_device_saw_its_deletion_is_reported() {
 fn the_whiteboard_shows_each_device_s_entries_and_tag_ids() {
     let offline = [
         "0.1s tag c1 party",
-        "0.5s cut n1 | n2",
+        "0.5s partition n1 | n2",
         "0.6s tag c1 party",
         "0.6s untag c2 party",
         "0.8s count c2 3",

@@ -18,11 +18,11 @@ tests::conformance!(LAB);
 #[test]
 fn a_strict_quorum_reads_acknowledged_writes_despite_faults() {
     let reached = assert_guarantees_hold_under_chaos(&LAB, 150, &["quorum=strict"]);
-    assert!(!reached.contains(Invariant::SometimesStaleRead.name()));
+    assert!(!reached.contains(Invariant::StaleRead.name()));
     assert_guarantees_hold_under_chaos(
         &LAB,
         60,
-        &["quorum=strict", "n=5", "r=2", "w=4", "nodes=7", "keys=1", "clients=5", "think=80ms"],
+        &["quorum=strict", "n=5", "r=2", "w=4", "nodes=7", "keys=1", "clients=5", "think_time=80ms"],
     );
 }
 
@@ -33,7 +33,7 @@ fn blocking_read_repair_makes_reads_monotonic() {
     assert_guarantees_hold_under_chaos(
         &LAB,
         60,
-        &[&set[..], &["keys=1", "clients=6", "think=50ms", "sync_max=100ms"]].concat(),
+        &[&set[..], &["keys=1", "clients=6", "think_time=50ms", "sync_max=100ms"]].concat(),
     );
 }
 
@@ -47,12 +47,12 @@ fn guarantees_hold_under_membership_changes() {
     // With one replica, the node that takes over a key may be handing it back at the same time.
     assert_guarantees_hold_under_chaos(&LAB, 150, &["n=1"]);
     assert_guarantees_hold_under_chaos(&LAB, 60, &["n=2", "r=1", "w=1", "spares=3"]);
-    assert_guarantees_hold_under_chaos(&LAB, 40, &["nodes=9", "points=1", "coordinator=asked"]);
+    assert_guarantees_hold_under_chaos(&LAB, 40, &["nodes=9", "points=1", "coordinator=contacted"]);
 }
 
 #[test]
 fn a_scan_finds_violations_and_agrees_with_the_monitor() {
-    assert_full_scan_detects_violations(&LAB, &["no_dots=on"], &[Invariant::AckedWriteSurvives.name()]);
+    assert_full_scan_detects_violations(&LAB, &["no_dots=on"], &[Invariant::Durability.name()]);
     for set in [&["n=1"][..], &["quorum=strict", "read_repair=before"], &["n=2", "r=1", "w=1", "spares=3"]] {
         for seed in 0..pick_by_test_depth(1, 20) {
             run_to_end(&LAB, build_run_setup(&LAB, seed, ChaosLevel::High, END, set, &[]))
@@ -71,13 +71,13 @@ fn potholes_break_what_they_are_known_for() {
             .any(|seed| one(seed).violations().iter().any(|(name, _)| *name == invariant.name()));
         assert!(found, "{set} never broke “{}”", invariant.name());
     };
-    breaks("weak_quorum=on", 0, Invariant::FreshReadsDespiteFaults);
-    breaks("fallbacks_count=on", 1, Invariant::FreshReadsDespiteFaults);
-    breaks("newest_wins=on", 0, Invariant::AckedWriteSurvives);
-    breaks("no_repair=on", 0, Invariant::ReplicasConverge);
-    breaks("no_tombstones=on", 0, Invariant::NoResurrectedVersion);
-    breaks("no_dots=on", 0, Invariant::AckedWriteSurvives);
-    breaks("ack_before_fsync=on", 33, Invariant::AckedWriteSurvives);
+    breaks("weak_quorum=on", 0, Invariant::FreshReads);
+    breaks("fallbacks_count=on", 1, Invariant::FreshReads);
+    breaks("last_write_wins=on", 0, Invariant::Durability);
+    breaks("no_repair=on", 0, Invariant::ReplicaConvergence);
+    breaks("no_tombstones=on", 0, Invariant::NoResurrection);
+    breaks("no_dots=on", 0, Invariant::Durability);
+    breaks("ack_before_fsync=on", 33, Invariant::Durability);
 }
 
 /// With a sloppy quorum, any three of five nodes keep serving requests without the other two.
@@ -121,15 +121,12 @@ fn a_value_that_returns_after_its_tombstone_is_purged_is_reported_with_the_cause
         "9s restart n3",
         "13s get c2 list",
     ];
-    let set = "nodes=3 quorum=strict handoff=0s";
-    let played = scripted(&LAB, 15, &format!("{set} grace=2s"), &commands);
+    let set = "nodes=3 quorum=strict handoff_interval=0s";
+    let played = scripted(&LAB, 15, &format!("{set} gc_grace=2s"), &commands);
     assert_eq!(last_output(&played).as_deref(), Some("milk"));
-    assert_eq!(
-        broken(&played),
-        [Invariant::NoResurrectedVersion.name(), Invariant::NoReadOfOverwrittenValue.name()]
-    );
+    assert_eq!(broken(&played), [Invariant::NoResurrection.name(), Invariant::NoResurrectedReads.name()]);
     assert!(played.violations().iter().all(|(_, sentence)| sentence.contains("tombstone was purged")));
-    assert_eq!(broken(&scripted(&LAB, 15, &format!("{set} grace=10s"), &commands)), [""; 0]);
+    assert_eq!(broken(&scripted(&LAB, 15, &format!("{set} gc_grace=10s"), &commands)), [""; 0]);
 }
 
 #[test]
@@ -151,19 +148,19 @@ fn replicas_that_never_converge_are_reported_when_nothing_else_happens() {
     let commands = ["0.5s crash n3", "1s put c1 list=milk to n1", "2s restart n3"];
     assert_eq!(
         broken(&scripted(&LAB, 10, "nodes=3 no_repair=on", &commands)),
-        [Invariant::ReplicasConverge.name()]
+        [Invariant::ReplicaConvergence.name()]
     );
     assert_eq!(broken(&scripted(&LAB, 10, "nodes=3", &commands)), [""; 0]);
 }
 
 #[test]
 fn a_stale_read_after_a_membership_change_is_reported() {
-    let set = "nodes=2 n=1 r=1 w=1 quorum=strict handoff=0s compare=0s";
+    let set = "nodes=2 n=1 r=1 w=1 quorum=strict handoff_interval=0s anti_entropy_interval=0s";
     let stale = ["n1", "n2"].map(|node| {
         let leave = format!("2s leave {node}");
         let played = scripted(&LAB, 6, set, &["1s put c1 list=milk", &leave, "4s get c2 list"]);
         let is_stale = last_output(&played).as_deref() != Some("milk");
-        assert_eq!(broken(&played).contains(&Invariant::FreshReadsDespiteFaults.name()), is_stale, "{leave}");
+        assert_eq!(broken(&played).contains(&Invariant::FreshReads.name()), is_stale, "{leave}");
         is_stale
     });
     assert!(stale.contains(&true));

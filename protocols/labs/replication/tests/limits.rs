@@ -23,8 +23,10 @@ fn each_parameter_at_its_limits_with_a_strict_quorum() {
 
 #[test]
 fn guarantees_hold_with_zero_latency_and_maximum_load() {
-    let still = ["latency_min=0s", "latency_max=0s", "sync_min=0s", "sync_max=0s", "work=0s", "think=1ms"];
-    let busy = ["nodes=9", "clients=12", "gossip=1ms", "handoff=1ms", "compare=1ms"];
+    let still =
+        ["latency_min=0s", "latency_max=0s", "sync_min=0s", "sync_max=0s", "work=0s", "think_time=1ms"];
+    let busy =
+        ["nodes=9", "clients=12", "gossip_interval=1ms", "handoff_interval=1ms", "anti_entropy_interval=1ms"];
     holds(&[still.as_slice(), &busy].concat(), Span::millis(pick_by_test_depth(200, 1_000)));
 }
 

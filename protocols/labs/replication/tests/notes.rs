@@ -8,12 +8,12 @@ fn notes(lab: &dyn Lab, set: &str) -> Vec<String> {
     lab.setting_warnings(&parameters_with_overrides(lab, &set.split_whitespace().collect::<Vec<_>>()))
 }
 
-/// Asserts that each list of assignments gets one note, which quotes all of them by their aliases.
+/// Asserts that each list of assignments gets one note, which quotes all of them.
 fn each_is_noted(lab: &dyn Lab, conflicts: &[&str]) {
     for set in conflicts {
         let notes = notes(lab, set);
         assert_eq!(notes.len(), 1, "{set}: {notes:?}");
-        let is_quoted = |assignment| notes[0].contains(&lab.names().format_setting_with_aliases(assignment));
+        let is_quoted = |assignment: &str| notes[0].contains(assignment);
         assert!(set.split(' ').all(is_quoted), "{set}: {notes:?}");
     }
 }
@@ -36,12 +36,12 @@ fn log_conflicts_are_noted() {
         &[
             "min_insync=7 brokers=3",
             "brokers=1",
-            "session=50ms",
+            "session_timeout=50ms",
             "acks=1 min_insync=3",
             "acks=0 transactions=50",
             "join_at_watermark=on batch=5",
             "one_epoch=on transactions=50",
-            "one_epoch=on think=1s",
+            "one_epoch=on think_time=1s",
         ],
     );
     assert_eq!(notes(&log::LAB, "acks=1 min_insync=1 transactions=0"), [""; 0]);
@@ -49,11 +49,14 @@ fn log_conflicts_are_noted() {
 
 #[test]
 fn chain_conflicts_are_noted() {
-    each_is_noted(&chain::LAB, &["wait=none copies=chain", "promote=next", "dead_after=50ms"]);
-    assert_eq!(notes(&chain::LAB, "copies=primary wait=none promote=next"), [""; 0]);
-    assert!(notes(&chain::LAB, "copies=primary wait=one nodes=1")[0].contains("nodes=1"));
+    each_is_noted(
+        &chain::LAB,
+        &["sync_standbys=none topology=chain", "promote=next", "failure_timeout=50ms"],
+    );
+    assert_eq!(notes(&chain::LAB, "topology=primary sync_standbys=none promote=next"), [""; 0]);
+    assert!(notes(&chain::LAB, "topology=primary sync_standbys=one nodes=1")[0].contains("nodes=1"));
     assert!(
-        notes(&chain::LAB, "copies=primary wait=one ok_from_head=on")[0]
+        notes(&chain::LAB, "topology=primary sync_standbys=one ack_before_replication=on")[0]
             .contains("ack_before_replication=on")
     );
 }
@@ -63,12 +66,12 @@ fn regions_conflicts_are_noted() {
     each_is_noted(
         &regions::LAB,
         &[
-            "reads=home stale_without_bound=on",
-            "reads=home max_age=1s",
-            "reads=home close_after=1s",
-            "max_age=1s",
-            "patience=100ms",
-            "copies=zones promote_unfenced=on",
+            "reads=leader unbounded_staleness=on",
+            "reads=leader max_staleness=1s",
+            "reads=leader closed_timestamp_lag=1s",
+            "max_staleness=1s",
+            "election_timeout=100ms",
+            "placement=zones promote_unfenced=on",
         ],
     );
 }
@@ -81,23 +84,26 @@ fn dynamo_conflicts_are_noted() {
             "n=7 nodes=5",
             "r=4 n=3",
             "w=4 n=3",
-            "deadline=100ms",
+            "quorum_timeout=100ms",
             "weak_quorum=on r=3",
             "weak_quorum=on w=3",
-            "newest_wins=on conflicts=newest",
+            "last_write_wins=on conflicts=newest",
             "no_repair=on read_repair=before",
-            "no_repair=on handoff=1s",
-            "no_repair=on compare=1s",
+            "no_repair=on handoff_interval=1s",
+            "no_repair=on anti_entropy_interval=1s",
             "no_repair=on keys=1",
-            "no_tombstones=on grace=2s",
-            "links=lnkd-ssd latency_max=1s",
-            "lag=1s",
+            "no_tombstones=on gc_grace=2s",
+            "latency_model=lnkd-ssd latency_max=1s",
+            "probe_delay=1s",
         ],
     );
 }
 
 #[test]
 fn derived_and_documents_conflicts_are_noted() {
-    each_is_noted(&derived::LAB, &["fresh=any max_age=2s", "no_lease=on lease=1s", "poll=2s"]);
-    each_is_noted(&documents::LAB, &["forget_after=1s"]);
+    each_is_noted(
+        &derived::LAB,
+        &["freshness=any max_staleness=2s", "no_lease=on lease_ttl=1s", "poll_interval=2s"],
+    );
+    each_is_noted(&documents::LAB, &["tombstone_ttl=1s"]);
 }

@@ -12,15 +12,15 @@ const FIXED: &[&str] = &[
     "sync_min=2ms",
     "sync_max=2ms",
     "work=0s",
-    "gossip=100ms",
-    "handoff=600s",
-    "compare=600s",
+    "gossip_interval=100ms",
+    "handoff_interval=600s",
+    "anti_entropy_interval=600s",
 ];
 
 /// Dynamo's script setup, in which `cluster 5` starts five members.
 const STAGE: ScriptConfig = ScriptConfig {
     default_setting_overrides: FIXED,
-    hidden_fact_names: &["asked", "hints", "serves"],
+    hidden_fact_names: &["request-sent", "hints", "in-ring"],
     ..ScriptConfig::new(&replication::dynamo::LAB, "nodes")
 };
 
@@ -36,7 +36,7 @@ const CHAIN: ScriptConfig = ScriptConfig {
         "sync_max=2ms",
         "work=0s",
     ],
-    hidden_fact_names: &["asked", "committed"],
+    hidden_fact_names: &["request-sent", "committed"],
     ..STAGE
 };
 
@@ -51,7 +51,7 @@ const DOCUMENTS: ScriptConfig = ScriptConfig {
         "sync_max=2ms",
         "work=0s",
     ],
-    hidden_fact_names: &["asked"],
+    hidden_fact_names: &["request-sent"],
     ..STAGE
 };
 
@@ -61,16 +61,16 @@ const DERIVED: ScriptConfig = ScriptConfig {
     cluster_size_parameter: "clients",
     default_setting_overrides: &[
         "load=off",
-        "customers=1",
+        "tenants=1",
         "documents=2",
-        "fresh=bounded",
+        "freshness=bounded",
         "latency_min=10ms",
         "latency_max=10ms",
         "sync_min=2ms",
         "sync_max=2ms",
         "work=0s",
     ],
-    hidden_fact_names: &["asked"],
+    hidden_fact_names: &["request-sent"],
     ..STAGE
 };
 
@@ -112,7 +112,7 @@ const LOG: ScriptConfig = ScriptConfig {
         "sync_max=2ms",
         "work=0s",
     ],
-    hidden_fact_names: &["asked", "watermark", "decides", "consumes"],
+    hidden_fact_names: &["request-sent", "watermark", "controller-started", "consumer-started"],
     ..STAGE
 };
 
@@ -138,7 +138,7 @@ const REGIONS: ScriptConfig = ScriptConfig {
         "sync_max=2ms",
         "work=0s",
     ],
-    hidden_fact_names: &["asked"],
+    hidden_fact_names: &["request-sent"],
     ..STAGE
 };
 

@@ -28,9 +28,9 @@ fn ok(output: &str) -> (OperationOutcome, String) {
 
 /// c1's put fails and is retried for two seconds while n1 is isolated. Later, c1 deletes the key.
 const REFUSED_THEN_DELETED: &[&str] = &[
-    "0.5s cut n1 | n2 n3 n4 n5",
+    "0.5s partition n1 | n2 n3 n4 n5",
     "1s put c1 list=tea to n1",
-    "3s mend",
+    "3s reconnect",
     "5s del c1 list",
     "6.5s get c2 list",
 ];
@@ -48,10 +48,9 @@ fn a_deleted_value_stays_deleted_however_often_its_write_was_retried() {
 #[test]
 fn a_retry_that_is_taken_for_a_new_write_undoes_the_deletion() {
     let undone = |seed: &u64| {
-        let played = run(*seed, 8, &["retries_anew=on"], REFUSED_THEN_DELETED);
+        let played = run(*seed, 8, &["non_idempotent_retries=on"], REFUSED_THEN_DELETED);
         let reads_it = answers(&played).last() == Some(&ok("tea"));
-        let told =
-            played.violations().iter().any(|(name, _)| *name == Invariant::NoReadOfOverwrittenValue.name());
+        let told = played.violations().iter().any(|(name, _)| *name == Invariant::NoResurrectedReads.name());
         assert_eq!(reads_it, told, "seed {seed}: {:?}", played.violations());
         reads_it
     };
@@ -118,7 +117,7 @@ fn a_join_takes_effect_after_a_leave_was_lost_in_a_crash() {
         ],
     );
     let of_n5 = played.trace.facts.iter().filter(|fact| fact.actor == sim::ActorId::node(5));
-    let standing = of_n5.map(|fact| fact.name).filter(|name| ["serves", "retired"].contains(name));
+    let standing = of_n5.map(|fact| fact.name).filter(|name| ["in-ring", "not-in-ring"].contains(name));
     let all: Vec<&str> = standing.collect();
-    assert_eq!(all.last(), Some(&"serves"), "{all:?}");
+    assert_eq!(all.last(), Some(&"in-ring"), "{all:?}");
 }

@@ -10,10 +10,10 @@ fn conflicts_in_calls_get_a_note() {
         &[
             &["backoff=2s", "backoff_max=100ms"],
             &["timeout=5s", "deadline=1s"],
-            &["services=1", "hedge=10ms"],
-            &["retry_without_budget=on", "budget=50"],
-            &["stragglers_close=on", "guard=off"],
-            &["cold_cache_open=on", "fetches=5"],
+            &["services=1", "hedge_delay=10ms"],
+            &["retry_without_budget=on", "retry_budget=50"],
+            &["late_response_closes=on", "guard=off"],
+            &["cache_stampede=on", "bulkhead=5"],
         ],
     );
 }
@@ -25,9 +25,9 @@ fn conflicts_in_functions_get_a_note() {
         &[
             &["scale_on_cpu=on", "scaling=requests"],
             &["whole_batch=on", "swallowed_error=on"],
-            &["compute=1s", "limit=100ms"],
-            &["queue=sqs", "again=2s"],
-            &["visibility=9s", "queue=backoff"],
+            &["compute_time=1s", "function_timeout=100ms"],
+            &["queue=sqs", "backoff=2s"],
+            &["visibility_timeout=9s", "queue=backoff"],
         ],
     );
 }
@@ -36,7 +36,11 @@ fn conflicts_in_functions_get_a_note() {
 fn conflicts_in_jobs_get_a_note() {
     assert_notes(
         &jobs::LAB,
-        &[&["rest=5s", "rest_most=1s"], &["short_visibility=on", "hide=2s"], &["poison=on", "deliveries=2"]],
+        &[
+            &["backoff=5s", "backoff_max=1s"],
+            &["short_visibility=on", "visibility_timeout=2s"],
+            &["no_dead_letter_queue=on", "max_deliveries=2"],
+        ],
     );
 }
 
@@ -45,10 +49,10 @@ fn conflicts_in_scale_get_a_note() {
     assert_notes(
         &scale::LAB,
         &[
-            &["one_queue=on", "shape=one"],
-            &["sync_each=on", "batch=8"],
-            &["shape=five", "nodes=7"],
-            &["shape=one", "partner=1s"],
+            &["single_queue=on", "architecture=monolith"],
+            &["no_batching=on", "batch=8"],
+            &["architecture=microservices", "nodes=7"],
+            &["architecture=monolith", "partner_latency=1s"],
         ],
     );
 }

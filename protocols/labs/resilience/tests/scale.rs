@@ -16,17 +16,23 @@ tests::conformance!(LAB);
 
 #[test]
 fn nothing_breaks_with_microservices() {
-    assert_guarantees_hold_under_chaos(&LAB, 100, &["shape=five"]);
+    assert_guarantees_hold_under_chaos(&LAB, 100, &["architecture=microservices"]);
     assert_guarantees_hold_under_chaos(
         &LAB,
         60,
-        &["shape=five", "deadline=100ms", "timeout=150ms", "give_up=300ms", "partner=50ms"],
+        &[
+            "architecture=microservices",
+            "deadline=100ms",
+            "timeout=150ms",
+            "client_deadline=300ms",
+            "partner_latency=50ms",
+        ],
     );
 }
 
 #[test]
 fn nothing_breaks_with_other_cluster_settings() {
-    assert_guarantees_hold_under_chaos(&LAB, 60, &["reads=any", "reads_share=50", "think=50ms"]);
+    assert_guarantees_hold_under_chaos(&LAB, 60, &["reads=any", "reads_share=50", "think_time=50ms"]);
     assert_guarantees_hold_under_chaos(&LAB, 40, &["nodes=1", "spares=3"]);
     assert_guarantees_hold_under_chaos(&LAB, 20, &["nodes=9", "spares=4", "window=1"]);
     assert_guarantees_hold_under_chaos(&LAB, 40, &["nodes=2", "batch=1", "resend=20ms"]);
@@ -46,7 +52,7 @@ fn reads_from_any_server_are_not_linearizable() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_full_scan_detects_violations(&LAB, &["half_deployed=on"], &[Invariant::ChargedExactlyOnce.name()]);
+    assert_full_scan_detects_violations(&LAB, &["half_deployed=on"], &[Invariant::CorrectCharge.name()]);
 }
 
 #[test]
@@ -59,12 +65,12 @@ fn a_scan_finds_an_order_whose_payment_was_wiped() {
             1,
             ChaosLevel::None,
             Time::millis(2_000),
-            &["load=off", "shape=five"],
+            &["load=off", "architecture=microservices"],
             &commands,
         ),
     );
     let found: Vec<_> = played.simulation.scan().into_iter().map(|(name, _)| name).collect();
-    assert_eq!(found, [Invariant::OrderIsAtomic.name()]);
+    assert_eq!(found, [Invariant::OrderAtomicity.name()]);
 }
 
 #[test]
@@ -75,7 +81,7 @@ fn divergence_is_detected_after_a_single_order() {
         build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(2_000), &set, &["100ms buy c1 3 milk gift"]),
     );
     let broken: Vec<_> = played.violations().into_iter().map(|(name, _)| name).collect();
-    assert_eq!(broken, [Invariant::ChargedExactlyOnce.name(), Invariant::ReplicasAgree.name()]);
+    assert_eq!(broken, [Invariant::CorrectCharge.name(), Invariant::ReplicaAgreement.name()]);
 }
 
 /// In a script, `cluster 3` sets the number of servers.
@@ -90,7 +96,7 @@ const STAGE: ScriptConfig = ScriptConfig {
         "sync_max=5ms",
         "beat=1s",
     ],
-    hidden_fact_names: &["asked", "busy", "shares", "saw"],
+    hidden_fact_names: &["request-sent", "busy", "group-commit", "saw"],
     ..ScriptConfig::new(&LAB, "nodes")
 };
 

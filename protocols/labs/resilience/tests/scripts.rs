@@ -8,14 +8,14 @@ use tests::script::{ScriptConfig, assert_script_outputs_match};
 const JOBS: ScriptConfig = ScriptConfig {
     default_setting_overrides: &[
         "load=off",
-        "later=0",
+        "postponed_share=0",
         "latency_min=10ms",
         "latency_max=10ms",
         "sync_min=2ms",
         "sync_max=2ms",
         "work=0s",
     ],
-    hidden_fact_names: &["gives", "takes"],
+    hidden_fact_names: &["delivered", "activity-started"],
     ..ScriptConfig::new(&resilience::jobs::LAB, "workers")
 };
 
@@ -28,10 +28,10 @@ const FUNCTIONS: ScriptConfig = ScriptConfig {
         "latency_max=5ms",
         "sync_min=1ms",
         "sync_max=1ms",
-        "cold=0s",
-        "compute=10ms",
+        "cold_start_time=0s",
+        "compute_time=10ms",
     ],
-    hidden_fact_names: &["is", "works", "slots", "handled"],
+    hidden_fact_names: &["instance-state", "works", "connections", "handled"],
     ..ScriptConfig::new(&resilience::functions::LAB, "instances")
 };
 

@@ -25,7 +25,7 @@ fn success_rate(played: &FinishedRun, from: u64, to: u64) -> usize {
 }
 
 fn goodput_broke(played: &FinishedRun) -> bool {
-    played.violations().iter().any(|(name, _)| *name == Invariant::GoodputRecovers.name())
+    played.violations().iter().any(|(name, _)| *name == Invariant::Goodput.name())
 }
 
 #[test]
@@ -50,7 +50,7 @@ fn retries_sustain_a_failure_after_its_trigger_ends() {
     let dead = run(25, &["retry_without_budget=on"], &trouble);
     assert!(success_rate(&dead, 12, 23) <= 20, "{} % still answered in time", success_rate(&dead, 12, 23));
     assert!(goodput_broke(&dead));
-    let mended = [&trouble[..], &["15s set retry_without_budget=off", "15s set attempts=1"]].concat();
+    let mended = [&trouble[..], &["15s set retry_without_budget=off", "15s set max_attempts=1"]].concat();
     let mended = run(25, &["retry_without_budget=on"], &mended);
     assert!(success_rate(&mended, 19, 23) >= 95, "{} %", success_rate(&mended, 19, 23));
 }
@@ -87,7 +87,7 @@ fn goodput_is_checked_once_the_last_fault_expires() {
 #[test]
 fn a_collapse_violates_goodput_under_every_guard() {
     for guard in ["guard=breaker", "guard=throttle", "guard=off"] {
-        let set = ["attempts=3", "hedge=0s", guard, "retry_without_budget=on"];
+        let set = ["max_attempts=3", "hedge_delay=0s", guard, "retry_without_budget=on"];
         let played = run(60, &set, &["10s surge c1 8x 3s", "10s surge c2 8x 3s"]);
         assert!(success_rate(&played, 30, 58) <= 10, "{guard}: {} %", success_rate(&played, 30, 58));
         assert!(goodput_broke(&played), "{guard}");
@@ -99,14 +99,11 @@ fn a_collapse_violates_goodput_under_every_guard() {
 fn a_breaker_stays_open_for_its_configured_time() {
     let slow = ["5s link n2->n1 delay 450ms for 20s", "5s link n3->n1 delay 450ms for 20s"];
     let turns = |set: &[&str]| {
-        let played = run(30, &[&["budget=0"], set].concat(), &slow);
+        let played = run(30, &[&["retry_budget=0"], set].concat(), &slow);
         let opened = played.trace.facts.iter().filter(|fact| fact.name == "breaker").count();
-        (
-            opened,
-            played.violations().iter().any(|(name, _)| *name == Invariant::BreakerHonoursCooldown.name()),
-        )
+        (opened, played.violations().iter().any(|(name, _)| *name == Invariant::BreakerStaysOpen.name()))
     };
-    let ((sound, early), (hasty, broken)) = (turns(&[]), turns(&["stragglers_close=on"]));
+    let ((sound, early), (hasty, broken)) = (turns(&[]), turns(&["late_response_closes=on"]));
     assert!(!early, "{sound} turns");
     assert!(broken && hasty > 10 * sound.max(1), "{hasty} turns, {sound} without the mistake");
 }
@@ -115,9 +112,9 @@ fn a_breaker_stays_open_for_its_configured_time() {
 #[test]
 fn a_stampede_never_ends_by_itself() {
     let trouble = ["5s flush n2", "5s flush n3"];
-    let sound = run(25, &["guard=off", "cached=4s"], &trouble);
+    let sound = run(25, &["guard=off", "cache_ttl=4s"], &trouble);
     assert!(success_rate(&sound, 9, 23) >= 95, "{} %", success_rate(&sound, 9, 23));
-    let open = ["cold_cache_open=on", "guard=off", "cached=4s"];
+    let open = ["cache_stampede=on", "guard=off", "cache_ttl=4s"];
     assert!(success_rate(&run(25, &open, &[]), 0, 23) >= 99, "it takes a trigger");
     let dead = run(25, &open, &trouble);
     assert!(success_rate(&dead, 9, 23) <= 20, "{} %", success_rate(&dead, 12, 23));
@@ -139,7 +136,7 @@ fn serving_expired_requests_delays_recovery() {
     let trouble = ["5s surge c1 40x 3s", "5s surge c2 40x 3s"];
     let answered = |set: &[&str]| success_rate(&run(25, set, &trouble), 10, 13);
     assert!(answered(&[]) >= 90, "{} %", answered(&[]));
-    for pothole in ["stale_work_served=on", "deadline_not_passed=on"] {
+    for pothole in ["serve_expired=on", "no_deadline_propagation=on"] {
         assert!(answered(&[pothole]) <= 50, "{pothole}: {} %", answered(&[pothole]));
     }
 }

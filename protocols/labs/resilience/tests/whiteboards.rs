@@ -58,12 +58,12 @@ fn calls_show_a_retry_storm_and_a_stampede() {
     for expected in ["Retry storm: front end n1", "goodput collapses"] {
         assert_marks(&calls::LAB, 10, &["retry_without_budget=on"], &slow, expected);
     }
-    assert_marks(&calls::LAB, 8, &["cold_cache_open=on"], &["5s flush n2", "5s flush n3"], "Cache stampede");
+    assert_marks(&calls::LAB, 8, &["cache_stampede=on"], &["5s flush n2", "5s flush n3"], "Cache stampede");
 }
 
 #[test]
 fn jobs_show_crash_loops_duplicates_and_mismatches() {
-    assert_marks(&jobs::LAB, 6, &["poison=on"], &["1s blank n1"], "crashes every worker");
+    assert_marks(&jobs::LAB, 6, &["no_dead_letter_queue=on"], &["1s blank n1"], "crashes every worker");
     assert_marks(&jobs::LAB, 3, &["short_visibility=on"], &[], "2 emails");
     assert_marks(&jobs::LAB, 5, &["map_order=on"], &[], "failed a replay");
 }
@@ -79,5 +79,5 @@ fn scale_shows_the_thread_limit_the_old_server_and_slow_orders() {
         &["1s buy c1 3 milk gift"],
         "12 coins instead of 6",
     );
-    assert_marks(lab, 5, &["one_queue=on"], &[], "queue behind each other");
+    assert_marks(lab, 5, &["single_queue=on"], &[], "queue behind each other");
 }

@@ -7,7 +7,11 @@ use tests::assertions::assert_notes;
 fn conflicts_in_index_get_a_note() {
     assert_notes(
         &index::LAB,
-        &[&["on_path=on", "lease=1s"], &["no_backoff=on", "backoff=2s"], &["cost=1s", "timeout=100ms"]],
+        &[
+            &["on_path=on", "lease=1s"],
+            &["no_backoff=on", "backoff=2s"],
+            &["lookup_time=1s", "timeout=100ms"],
+        ],
     );
 }
 
@@ -19,10 +23,10 @@ fn conflicts_in_store_get_a_note() {
             &["modulo_placement=on", "placement=jump"],
             &["modulo_placement=on", "no_split=on"],
             &["no_split=on", "placement=ring"],
-            &["no_split=on", "load=even"],
+            &["no_split=on", "load=uniform"],
             &["shards=20", "keys=5"],
-            &["bound=200", "placement=ring"],
-            &["points=2", "placement=jump"],
+            &["load_bound=200", "placement=ring"],
+            &["virtual_nodes=2", "placement=jump"],
         ],
     );
 }

@@ -11,9 +11,9 @@ const FIXED: &[&str] = &[
     "latency_max=10ms",
     "sync_min=2ms",
     "sync_max=2ms",
-    "serve=0s",
+    "service_time=0s",
     "window=600s",
-    "drive=60s",
+    "resend_interval=60s",
     "keys=8",
     "shards=4",
 ];
@@ -21,7 +21,7 @@ const FIXED: &[&str] = &[
 /// In a script, `cluster 2` sets the number of servers.
 const STAGE: ScriptConfig = ScriptConfig {
     default_setting_overrides: FIXED,
-    hidden_fact_names: &["asked", "serves", "epoch"],
+    hidden_fact_names: &["request-sent", "server-started", "epoch"],
     ..ScriptConfig::new(&sharding::store::LAB, "servers")
 };
 

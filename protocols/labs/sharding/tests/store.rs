@@ -23,9 +23,9 @@ fn nothing_breaks_however_shards_are_placed() {
     assert_guarantees_hold_under_chaos(
         &LAB,
         6,
-        &["load=celebrity", "keys=4", "shards=2", "clients=8", "think=10ms"],
+        &["load=hot-key", "keys=4", "shards=2", "clients=8", "think_time=10ms"],
     );
-    assert_guarantees_hold_under_chaos(&LAB, 6, &["servers=1", "spares=3", "moves=16", "window=300ms"]);
+    assert_guarantees_hold_under_chaos(&LAB, 6, &["servers=1", "spares=3", "max_moves=16", "window=300ms"]);
 }
 
 #[test]
@@ -72,12 +72,11 @@ fn every_pothole_breaks_its_expected_guarantees() {
         });
         assert!(left.is_empty(), "{set} never broke {left:?}");
     };
-    let (one, lost) = ("one server a shard", "not linearizable");
-    breaks("epoch_unchecked=on", &["only who keeps a shard answers for it", lost]);
-    let moves =
-        ["who joins takes, and nothing else moves", "who leaves leaves its own, and nothing else moves"];
+    let (one, lost) = ("single-owner", "not linearizable");
+    breaks("epoch_unchecked=on", &["only-owner-serves", lost]);
+    let moves = ["minimal-movement-join", "minimal-movement-leave"];
     breaks("modulo_placement=on", &moves);
-    breaks("no_split=on", &["a hot range is split"]);
+    breaks("no_split=on", &["hot-range-split"]);
     if testkit::is_deep_test_run() {
         breaks("handover_before_fsync=on", &[one, lost]);
     }
@@ -152,7 +151,7 @@ fn one_failed_server_does_not_block_the_others() {
         );
         assert!(outage(&played, Time::millis(24_000)) <= within, "seed {seed}, {crash}");
         assert!(
-            played.reached_coverage_goals().contains("a client gives up"),
+            played.reached_coverage_goals().contains("client-gives-up"),
             "seed {seed}, {crash}: nobody missed it"
         );
     }
@@ -173,7 +172,7 @@ fn a_join_moves_as_many_shards_as_its_scheme_predicts() {
             build_run_setup(&LAB, 1, ChaosLevel::None, END, &[placement, "shards=32"], &["2s join n6"]),
         );
         assert_eq!(played.main_guarantee_verdict(), "linearizable");
-        (measured(&played, "moves"), measured(&played, "needless"))
+        (measured(&played, "moves"), measured(&played, "unnecessary_moves"))
     };
     let (ring, needless) = moves("placement=ring");
     assert!(ring < 16.0 && needless == 0.0, "{ring} {needless}");
@@ -189,11 +188,11 @@ fn splits_spread_the_load_but_not_a_hot_key() {
     };
     let (whole, split) = (hottest(&["no_split=on"]), hottest(&[]));
     assert!(whole > 50.0 && split < whole - 10.0, "{whole} % and {split} %");
-    let celebrity = hottest(&["load=celebrity"]);
+    let celebrity = hottest(&["load=hot-key"]);
     assert!(celebrity > 50.0, "{celebrity} %");
 }
 
 #[test]
 fn a_scan_finds_a_shard_with_two_servers() {
-    assert_full_scan_detects_violations(&LAB, &["serve_while_moving=on"], &["one server a shard"]);
+    assert_full_scan_detects_violations(&LAB, &["serve_while_moving=on"], &["single-owner"]);
 }

@@ -15,7 +15,7 @@ fn nothing_breaks_with_stale_gradients_and_a_parameter_server() {
     assert_guarantees_hold_under_chaos(
         &LAB,
         40,
-        &["exchange=server", "staleness=3", "workers=6", "think=30ms"],
+        &["exchange=server", "staleness=3", "workers=6", "think_time=30ms"],
     );
 }
 
@@ -28,7 +28,7 @@ fn a_sole_worker_with_corrupt_sums_still_makes_progress() {
 /// alone, and both again.
 #[test]
 fn a_busy_sole_worker_does_not_time_out() {
-    let set = ["workers=2", "sample=20ms", "patience=2s", "give_up=40s"];
+    let set = ["workers=2", "sample=20ms", "patience=2s", "client_deadline=40s"];
     let commands = ["5s crash n3", "10s restart n3"];
     let run =
         run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(60_000), &set, &commands));
@@ -37,7 +37,7 @@ fn a_busy_sole_worker_does_not_time_out() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_full_scan_detects_violations(&LAB, &["mean_of_means=on"], &["as on one machine"]);
+    assert_full_scan_detects_violations(&LAB, &["mean_of_means=on"], &["single-machine-equivalence"]);
 }
 
 /// The invariants that break while c1 requests 15 training steps over slow links.
@@ -54,9 +54,9 @@ fn stale_gradients_break_single_machine_equivalence() {
     assert_eq!(broken_by(&[]), []);
     for staleness in ["staleness=1", "staleness=4"] {
         let broken = broken_by(&[staleness]);
-        assert!(matches!(&broken[..], [("as on one machine", _)]), "{broken:?}");
+        assert!(matches!(&broken[..], [("single-machine-equivalence", _)]), "{broken:?}");
         let claims = LAB.claims(&parameters_with_overrides(&LAB, &[staleness]));
-        assert!(claims.iter().all(|claim| claim.guarantee != "as on one machine"));
+        assert!(claims.iter().all(|claim| claim.guarantee != "single-machine-equivalence"));
     }
     assert!(
         broken_by(&["staleness=4"])[0].1.contains("the loss is 460, but it would be 11 on a single machine")
@@ -66,13 +66,13 @@ fn stale_gradients_break_single_machine_equivalence() {
 #[test]
 fn a_bug_is_still_found_when_gradients_are_stale() {
     let broken = broken_by(&["staleness=2", "workers=3", "mean_of_means=on"]);
-    assert!(broken.iter().any(|(name, _)| *name == "as with delayed gradients"), "{broken:?}");
+    assert!(broken.iter().any(|(name, _)| *name == "delayed-gradient-equivalence"), "{broken:?}");
 }
 
 /// c1's reply is delayed until the server has overwritten that checkpoint, crashed and restarted.
 #[test]
 fn losing_a_checkpoint_before_its_reply_arrives_is_a_violation() {
-    let set = ["load=off", "overwrite_checkpoint=on", "save=1s"];
+    let set = ["load=off", "overwrite_checkpoint=on", "save_time=1s"];
     let commands = [
         "1s hold n1->c1",
         "1s train c1 5",
@@ -84,7 +84,7 @@ fn losing_a_checkpoint_before_its_reply_arrives_is_a_violation() {
     let broken =
         run_to_end(&LAB, build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(4_000), &set, &commands))
             .violations();
-    assert!(matches!(&broken[..], [("a checkpoint is kept", _)]), "{broken:?}");
+    assert!(matches!(&broken[..], [("checkpoint-durability", _)]), "{broken:?}");
 }
 
 #[test]

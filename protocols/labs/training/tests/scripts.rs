@@ -16,7 +16,7 @@ const DESCENT: ScriptConfig = ScriptConfig {
         "work=0s",
         "sample=1ms",
     ],
-    hidden_fact_names: &["asked"],
+    hidden_fact_names: &["request-sent"],
     ..ScriptConfig::new(&training::descent::LAB, "workers")
 };
 

@@ -2,7 +2,7 @@
 
 use sim::names::Name;
 
-const EMPTY_FILLER_NAME: Name = Name::reworded("", "");
+const EMPTY_FILLER_NAME: Name = Name::field("", "");
 
 /// The total number of entries in `tables`.
 pub(crate) const fn total_name_count(tables: &[&[Name]]) -> usize {

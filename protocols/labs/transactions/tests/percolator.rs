@@ -26,7 +26,7 @@ fn nothing_breaks_under_contention_with_stale_reads() {
     assert_guarantees_hold_under_chaos(
         &LAB,
         100,
-        &["clients=8", "think=60ms", "looks=stale", "reads_share=60", "patience=300ms"],
+        &["clients=8", "think_time=60ms", "read_mode=stale", "reads_share=60", "patience=300ms"],
     );
 }
 
@@ -57,8 +57,8 @@ fn declined_transactions_are_serializable() {
         };
         (1_000..1_300).step_by(5).filter(is_broken).collect::<Vec<_>>()
     };
-    assert!(broken_at("missed_reads=on").contains(&1_090));
-    assert_eq!(broken_at("missed_reads=off"), [0; 0]);
+    assert!(broken_at("untracked_reads=on").contains(&1_090));
+    assert_eq!(broken_at("untracked_reads=off"), [0; 0]);
 }
 
 /// The loser of a lock conflict leaves a rollback record on the account. That must not make the winner's lock
@@ -68,7 +68,7 @@ fn no_live_transaction_is_rolled_back_without_faults() {
     for seed in 0..pick_by_test_depth(3, 40) {
         let run =
             run_to_end(&LAB, build_run_setup(&LAB, seed, ChaosLevel::None, Time::millis(10_000), &[], &[]));
-        assert!(!run.reached_coverage_goals().contains("a live worker finds its lock gone"), "seed {seed}");
+        assert!(!run.reached_coverage_goals().contains("lock-lost"), "seed {seed}");
     }
 }
 
@@ -79,7 +79,7 @@ fn an_idle_client_does_not_violate_progress() {
     let mut run = high_chaos_run(&LAB);
     run.parameters.assign("load=off").unwrap();
     (run.chaos, run.end) = (ChaosLevel::None, Time::millis(20_000));
-    let restart = ["1s cut n2 | c1", "1.1s crash n2", "1.2s restart n2", "2s heal"];
+    let restart = ["1s partition n2 | c1", "1.1s crash n2", "1.2s restart n2", "2s heal"];
     let commands = restart.into_iter().chain(["10s take c1 ann 10", "14.7s take c1 ann 10"]);
     run.commands = commands.map(|command| parse_timed_command(command).unwrap()).collect();
     assert_eq!(guarantee_held_with_seed(&run, 1, "progress"), Some(true));
@@ -94,7 +94,7 @@ fn accounts_stay_short_when_clients_get_no_responses() {
             1,
             ChaosLevel::None,
             Time::millis(60_000),
-            &["give_up=20ms", "think=100ms"],
+            &["client_deadline=20ms", "think_time=100ms"],
             &[],
         ),
     );
@@ -121,9 +121,9 @@ fn changing_the_commit_mode_loses_no_response() {
     let even = ["load=off", "latency_min=10ms", "latency_max=10ms", "sync_min=0s", "sync_max=0s", "work=0s"];
     for (first, then) in [("one-by-one", "together"), ("together", "one-by-one")] {
         for at in (1_010..1_300).step_by(5) {
-            let change = format!("{at}ms set pace={then}");
+            let change = format!("{at}ms set commit_mode={then}");
             let commands = ["1s take c1 ann bob cleo 10", &*change, "10s heal"];
-            let pace = format!("pace={first}");
+            let pace = format!("commit_mode={first}");
             let settings = [&even[..], &[&*pace]].concat();
             let setup = build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(9_000), &settings, &commands);
             let outcomes: Vec<_> =
@@ -135,11 +135,7 @@ fn changing_the_commit_mode_loses_no_response() {
 
 #[test]
 fn a_scan_finds_write_skew() {
-    assert_full_scan_detects_violations(
-        &LAB,
-        &["isolation=snapshot", "think=50ms"],
-        &["no household is overdrawn"],
-    );
+    assert_full_scan_detects_violations(&LAB, &["isolation=snapshot", "think_time=50ms"], &["no-overdraft"]);
 }
 
 #[test]

@@ -19,11 +19,11 @@ fn nothing_breaks_where_orders_are_often_cancelled() {
 
 #[test]
 fn a_scan_finds_what_is_broken() {
-    assert_full_scan_detects_violations(&LAB, &["no_keys=on"], &["a step happens once", "conservation"]);
+    assert_full_scan_detects_violations(&LAB, &["no_idempotency_keys=on"], &["idempotence", "conservation"]);
     assert_full_scan_detects_violations(
         &LAB,
-        &["undo_without_key=on"],
-        &["a step happens once", "conservation"],
+        &["compensate_without_key=on"],
+        &["idempotence", "conservation"],
     );
 }
 
@@ -31,8 +31,8 @@ fn a_scan_finds_what_is_broken() {
 #[test]
 fn a_deadline_is_checked_even_if_the_cluster_has_gone_quiet() {
     use sim::{Lab as _, RunPosition, Time, Trace, TraceRecorder};
-    let commands = ["1s buy c1 jazz from rent", "1.1s cut n1 | n2", "10s heal"];
-    let (set, end) = (["load=off", "undo_once=on", "seats=0"], Time::millis(60_000));
+    let commands = ["1s buy c1 jazz from rent", "1.1s partition n1 | n2", "10s heal"];
+    let (set, end) = (["load=off", "no_compensation_retry=on", "seats=0"], Time::millis(60_000));
     let violations = |slices: u64| {
         let mut running = LAB.start(tests::run_helpers::build_run_setup(
             &LAB,
@@ -56,7 +56,7 @@ fn a_deadline_is_checked_even_if_the_cluster_has_gone_quiet() {
             .map(|it| (LAB.invariants()[it.invariant].name, it.at, it.event))
             .collect::<Vec<_>>()
     };
-    assert!(violations(1).iter().any(|(name, ..)| *name == "every order ends"), "{:?}", violations(1));
+    assert!(violations(1).iter().any(|(name, ..)| *name == "termination"), "{:?}", violations(1));
     assert_eq!(violations(1), violations(600));
 }
 
@@ -64,8 +64,12 @@ fn a_deadline_is_checked_even_if_the_cluster_has_gone_quiet() {
 #[test]
 fn a_refused_order_that_completes_violates_atomicity() {
     let violates_atomicity = |release: &str| {
-        let mut commands =
-            vec!["0.1s hold n1->c1", "0.1s cut n1->n2 for 1s", "0.2s buy c1 jazz from rent", "0.3s pause c1"];
+        let mut commands = vec![
+            "0.1s hold n1->c1",
+            "0.1s partition n1->n2 for 1s",
+            "0.2s buy c1 jazz from rent",
+            "0.3s pause c1",
+        ];
         let wipes = (1..=4).flat_map(|n| {
             [format!("2s crash n{n}"), format!("2s disk n{n} wipe"), format!("2s restart n{n}")]
         });

@@ -18,24 +18,24 @@ const FIXED: &[&str] = &[
 /// In a script, `cluster 3` sets the number of shards.
 const TWO_PHASE: ScriptConfig = ScriptConfig {
     default_setting_overrides: FIXED,
-    hidden_fact_names: &["asked", "held-up"],
+    hidden_fact_names: &["request-sent", "blocked"],
     ..ScriptConfig::new(&transactions::two_phase::LAB, "shards")
 };
 
 const SAGA: ScriptConfig = ScriptConfig {
     lab: &transactions::saga::LAB,
-    hidden_fact_names: &["asked", "orders", "goes"],
+    hidden_fact_names: &["request-sent", "orders", "step-requested"],
     ..TWO_PHASE
 };
 
 /// In a script, `cluster 2` sets the number of shards.
 const PERCOLATOR: ScriptConfig =
-    ScriptConfig { lab: &transactions::percolator::LAB, hidden_fact_names: &["asked"], ..TWO_PHASE };
+    ScriptConfig { lab: &transactions::percolator::LAB, hidden_fact_names: &["request-sent"], ..TWO_PHASE };
 
 /// In a script, `cluster 2` sets the number of groups.
 const SPANNER: ScriptConfig = ScriptConfig {
     default_setting_overrides: FIXED,
-    hidden_fact_names: &["asked", "shows"],
+    hidden_fact_names: &["request-sent", "read-served"],
     ..ScriptConfig::new(&transactions::spanner::LAB, "groups")
 };
 

@@ -15,7 +15,7 @@ fn nothing_breaks_with_deadlock_timeouts() {
     assert_guarantees_hold_under_chaos(
         &LAB,
         100,
-        &["deadlocks=time-out", "cooperative=off", "coordinators=1"],
+        &["deadlocks=timeout", "cooperative=off", "coordinators=1"],
     );
 }
 
@@ -24,7 +24,7 @@ fn nothing_breaks_under_contention() {
     assert_guarantees_hold_under_chaos(
         &LAB,
         150,
-        &["accounts=2", "shards=2", "clients=5", "think=50ms", "audits=40"],
+        &["accounts=2", "shards=2", "clients=5", "think_time=50ms", "audits=40"],
     );
 }
 
@@ -47,7 +47,7 @@ fn fact_times(seed: u64, seconds: u64, set: &[&str], commands: &[&str], name: &s
 /// n3 has aborted and forgotten the transaction, the coordinator has crashed, and n2 has voted yes.
 #[test]
 fn a_peer_that_forgot_an_abort_still_unblocks_an_in_doubt_participant() {
-    let set = ["coordinators=1", "shards=2", "accounts=4", "ask=2s"];
+    let set = ["coordinators=1", "shards=2", "accounts=4", "inquiry_interval=2s"];
     let commands = [
         "50ms drop next 1 n3→n1 vote",
         "50ms drop next 9 n1→n2 abort",
@@ -69,13 +69,13 @@ fn a_recovered_lock_keeps_its_age() {
         "60ms transfer c2 rent→food 10 to n2",
         "150ms transfer c1 rent→food 20 to n1",
         "150ms drop next 10 n1→n3 commit",
-        "400ms cut n3→n1",
-        "400ms cut n3→n4",
+        "400ms partition n3→n1",
+        "400ms partition n3→n4",
         "400ms crash n3",
         "420ms restart n3",
         "440ms release",
     ];
-    let set = ["shards=2", "accounts=2", "decide=2s"];
+    let set = ["shards=2", "accounts=2", "vote_timeout=2s"];
     assert!(fact_times(3, 2, &set, &commands, "died", 3).is_empty());
     assert!(!fact_times(3, 2, &set, &commands, "waits", 3).is_empty());
 }
@@ -83,9 +83,9 @@ fn a_recovered_lock_keeps_its_age() {
 #[test]
 fn termination_is_not_claimed_under_overload() {
     let promised = |set: &[&str]| {
-        LAB.claims(&parameters_with_overrides(&LAB, set)).iter().any(|claim| claim.guarantee == "doubt ends")
+        LAB.claims(&parameters_with_overrides(&LAB, set)).iter().any(|claim| claim.guarantee == "termination")
     };
-    assert!(promised(&[]) && !promised(&["work=50ms", "resend=5ms", "ask=5ms"]));
+    assert!(promised(&[]) && !promised(&["work=50ms", "resend=5ms", "inquiry_interval=5ms"]));
 }
 
 /// The coordinator refuses a transfer, loses its disk, and commits the client's retry.

@@ -56,7 +56,8 @@ fn arrows(panel: &Panel) -> Vec<String> {
 
 #[test]
 fn the_logs_show_a_forgotten_commit_and_the_money_that_it_loses() {
-    let commands = ["50ms cut n3 | n4", "50ms drop next 1 n1→n4 commit", "100ms transfer c1 rent→food 20"];
+    let commands =
+        ["50ms partition n3 | n4", "50ms drop next 1 n1→n4 commit", "100ms transfer c1 rent→food 20"];
     let correct = bank_panel("logs", 900, "forget_before_acks=off", &commands);
     assert_says(&labels(&correct), &["prepare T1", "commit T1", "rent 80", "food 120"]);
     assert!(violations(&correct).is_empty());
@@ -69,7 +70,7 @@ fn the_logs_show_a_forgotten_commit_and_the_money_that_it_loses() {
 #[test]
 fn the_timeline_of_locks_shows_why_an_audit_is_right_or_wrong() {
     let commands = ["100ms transfer c1 rent→food 20", "195ms link n1→n4 delay 200ms", "240ms audit c2"];
-    let locking = bank_panel("locks", 900, "deadlocks=time-out", &commands);
+    let locking = bank_panel("locks", 900, "deadlocks=timeout", &commands);
     assert_says(
         &labels(&locking),
         &["T1 exclusive", "T2 waits", "T2 shared", "T2 reads 120", "T2 reports 200"],
@@ -83,11 +84,11 @@ fn the_timeline_of_locks_shows_why_an_audit_is_right_or_wrong() {
 
 #[test]
 fn the_wait_for_graph_has_a_cycle_only_in_a_deadlock() {
-    let deadlock = bank_panel("wait-for", 500, "deadlocks=time-out", CROSSED_TRANSFERS);
+    let deadlock = bank_panel("wait-for", 500, "deadlocks=timeout", CROSSED_TRANSFERS);
     assert_eq!(arrows(&deadlock), ["T1→T2 waits for food", "T2→T1 waits for rent"]);
     assert_eq!(violations(&deadlock).len(), 2);
 
-    let accounts = bank_panel("accounts", 500, "deadlocks=time-out", CROSSED_TRANSFERS);
+    let accounts = bank_panel("accounts", 500, "deadlocks=timeout", CROSSED_TRANSFERS);
     assert_says(&labels(&accounts), &["rent 100\nT1 holds, T2 waits", "food 100\nT2 holds, T1 waits"]);
 
     let wait_die = bank_panel("wait-for", 900, "deadlocks=wait-die", CROSSED_TRANSFERS);
@@ -140,7 +141,7 @@ fn two_phase_commit_blames_no_transaction_for_a_crash_that_it_survives() {
 #[test]
 fn a_saga_shows_a_duplicate_charge() {
     let commands = ["50ms drop next 1 n2→n1 done", "60ms buy c1 jazz from rent"];
-    let marked = marked(&saga::LAB, (5, 550), "conservation", &["no_keys=on"], &commands);
+    let marked = marked(&saga::LAB, (5, 550), "conservation", &["no_idempotency_keys=on"], &commands);
     assert_says(&marked, &["charge again", "applied 2 times at n2", "Duplicate charge"]);
 }
 
@@ -157,7 +158,7 @@ fn percolator_tells_a_lost_update_from_write_skew() {
 #[test]
 fn spanner_shows_a_commit_acknowledged_before_its_timestamp() {
     let set = [
-        "doubt=100ms",
+        "uncertainty=100ms",
         "latency_min=10ms",
         "latency_max=10ms",
         "sync_min=5ms",

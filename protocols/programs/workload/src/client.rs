@@ -245,20 +245,6 @@ impl WorkloadClient {
         request: &WorkloadRequest,
         body: &Value,
     ) -> Result<RequestOutcome, String> {
-        self.handle_response_with_stable_errors(request, body)
-            .map_err(|error| crate::stable_error_to_display_text(&error))
-    }
-
-    /// Like [`WorkloadClient::handle_response`], but returns errors in a fixed wording that is the same in every release, so that
-    /// the text can be hashed.
-    ///
-    /// # Errors
-    /// If the reply is malformed. Pass the text through [`stable_error_to_display_text`](crate::stable_error_to_display_text) before showing it.
-    pub fn handle_response_with_stable_errors(
-        &mut self,
-        request: &WorkloadRequest,
-        body: &Value,
-    ) -> Result<RequestOutcome, String> {
         let answer = response::interpret_response(self.workload, request, body)?;
         match &answer {
             RequestOutcome::Ok(output) => self.record_result(request, output),

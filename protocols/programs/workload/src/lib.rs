@@ -52,7 +52,6 @@ mod service;
 mod tests;
 mod topology;
 mod violation_line;
-mod wording;
 
 use std::fmt;
 use std::str::FromStr;
@@ -72,7 +71,6 @@ pub use response::RequestOutcome;
 pub use service::MaelstromService;
 pub use topology::Topology;
 pub use violation_line::parse_violation;
-pub use wording::stable_error_to_display_text;
 
 /// The service that a cluster must implement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -124,7 +124,7 @@ impl MaelstromClient {
             }
             _ => {}
         }
-        let mut outcome = self.generator.handle_response_with_stable_errors(request, &body)?;
+        let mut outcome = self.generator.handle_response(request, &body)?;
         if let (Workload::TxnRwRegister, RequestOutcome::Ok(steps)) = (self.workload, &mut outcome) {
             for step in steps.iter_mut().filter(|step| step[0] == "r" && step[2] == 0) {
                 step[2] = Value::Null;

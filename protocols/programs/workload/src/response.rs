@@ -1,7 +1,5 @@
 //! Validates and interprets responses. As in Maelstrom, the schema is closed: a missing, extra or mistyped field is an error
 //! in the program.
-//!
-//! The simulator hashes the error texts, so they must never change. [`crate::wording`] translates them for display.
 
 use serde::Serialize;
 use serde_json::Value;
@@ -35,15 +33,15 @@ pub(crate) fn interpret_response(
     let request_type = request.body["type"].as_str().unwrap_or_default();
     let shown = || shorten::after(&body.to_string(), MAX_QUOTED_CHARS);
     let Some(fields) = body.as_object() else {
-        return Err(format!("a reply's body is an object, not {}", shown()));
+        return Err(format!("the body must be a JSON object, but it is {}", shown()));
     };
     let Some(kind) = body["type"].as_str() else {
-        return Err(format!("a reply's body has a type, a text; this one has none: {}", shown()));
+        return Err(format!("the body {} needs a “type” field that holds a string", shown()));
     };
     if kind == "error" {
         let code = body["code"].as_u64().and_then(|code| u32::try_from(code).ok());
-        let code = code
-            .ok_or_else(|| format!("an error has a code, a whole number; this one has none: {}", shown()))?;
+        let code =
+            code.ok_or_else(|| format!("the error {} needs a “code” field that holds an integer", shown()))?;
         let text = body["text"].as_str().unwrap_or(crate::error_code(code).name);
         // A read of a missing key succeeds with null.
         let is_absent = code == 20 && request.function == "read";
@@ -55,13 +53,14 @@ pub(crate) fn interpret_response(
     }
     if kind.strip_suffix("_ok") != Some(request_type) {
         return Err(format!(
-            "{request_type} is answered by {request_type}_ok or error, not by {}",
+            "the type must be “{request_type}_ok” or “error”, but it is “{}”",
             shorten::after(kind, 40)
         ));
     }
     if request_type == "leader" {
         return parse_leader_response(fields).ok_or_else(|| {
-            format!("leader_ok has “leader”, a node or null, and “term”, a whole number: {}", shown())
+            format!("leader_ok must have exactly two fields, “leader” (a node ID or null) and “term” (an integer), \
+                 but the body is {}", shown())
         });
     }
     let field = response_payload_field_name(workload, request_type);
@@ -69,15 +68,20 @@ pub(crate) fn interpret_response(
         .keys()
         .find(|name| !RESPONSE_ENVELOPE_FIELDS.contains(&name.as_str()) && Some(name.as_str()) != field)
     {
-        let has = field.map_or_else(|| "nothing but its type".to_owned(), |field| format!("“{field}”"));
-        return Err(format!("{kind} has {has}, and no “{}”: {}", shorten::after(other, 40), shown()));
+        let allowed =
+            field.map_or_else(|| "no extra fields".to_owned(), |field| format!("only the field “{field}”"));
+        let (body, other) = (shown(), shorten::after(other, 40));
+        return Err(format!(
+            "a response of type {kind} takes {allowed}, but {body} has the unexpected field “{other}”"
+        ));
     }
     let Some(field) = field else { return Ok(RequestOutcome::Ok(Vec::new())) };
-    let value =
-        fields.get(field).ok_or_else(|| format!("{kind} has “{field}”; this one has not: {}", shown()))?;
+    let value = fields
+        .get(field)
+        .ok_or_else(|| format!("{kind} needs the field “{field}”, which is missing from {}", shown()))?;
     let wrong = |expected: &str| {
         Err(format!(
-            "“{field}” in {kind} is {expected}, not {}",
+            "“{field}” in {kind} must {expected}, but it is {}",
             shorten::after(&value.to_string(), MAX_QUOTED_CHARS)
         ))
     };
@@ -85,7 +89,7 @@ pub(crate) fn interpret_response(
         "echo" if Some(value) != request.input.first() => {
             let words = request.input.first().map(ToString::to_string).unwrap_or_default();
             return Err(format!(
-                "{} was to be echoed, {} came back",
+                "the response must echo {}, but it contains {}",
                 shorten::after(&words, 80),
                 shorten::after(&value.to_string(), 80)
             ));
@@ -94,21 +98,23 @@ pub(crate) fn interpret_response(
         "read" if workload.checker_model_name() == "set" && value.is_null() => serde_json::json!([]),
         "read" if workload.checker_model_name() == "set" => {
             match value.as_array().map(Vec::as_slice).map(find_duplicate_integer) {
-                None => return wrong("a list"),
-                Some(Some(twice)) => return Err(format!("“{field}” in {kind} has {twice} more than once")),
+                None => return wrong("be an array"),
+                Some(Some(twice)) => {
+                    return Err(format!("“{field}” in {kind} contains {twice} more than once"));
+                }
                 Some(None) => value.clone(),
             }
         }
         "read" if workload.checker_model_name() == "counter" && !value.is_i64() => {
-            return wrong("a whole number");
+            return wrong("be an integer");
         }
         "send" => {
-            let Some(offset) = value.as_i64() else { return wrong("a whole number") };
+            let Some(offset) = value.as_i64() else { return wrong("be an integer") };
             let (log, message) = (&request.body["key"], &request.body["msg"]);
             serde_json::json!([["send", log, [offset, message]]])
         }
         "poll" if !is_valid_poll_result(value) => {
-            return wrong("an object that has, of each log, pairs of an offset and a message");
+            return wrong("map each log to an array of [offset, message] pairs");
         }
         "poll" => {
             let logs = value.as_object().into_iter().flatten();
@@ -123,11 +129,11 @@ pub(crate) fn interpret_response(
             return if are_offsets {
                 Ok(RequestOutcome::Ok(request.input.clone()))
             } else {
-                wrong("an object of whole numbers")
+                wrong("map each log to an integer offset")
             };
         }
         "txn" => {
-            let Some(steps) = value.as_array() else { return wrong("a list of steps") };
+            let Some(steps) = value.as_array() else { return wrong("be an array of operations") };
             return match describe_txn_mismatch(workload, &request.input, steps) {
                 Some(because) => Err(because),
                 None => Ok(RequestOutcome::Ok(steps.clone())),
@@ -179,7 +185,11 @@ fn is_valid_poll_result(value: &Value) -> bool {
 /// Describes the first mismatch between a transaction's requested and returned micro-operations, if any.
 fn describe_txn_mismatch(workload: Workload, requested: &[Value], returned: &[Value]) -> Option<String> {
     if requested.len() != returned.len() {
-        return Some(format!("{} steps were asked for, {} are answered", requested.len(), returned.len()));
+        return Some(format!(
+            "“txn” must have the same number of operations as the request ({}), but it has {}",
+            requested.len(),
+            returned.len()
+        ));
     }
     let fits = |(requested, returned): &(&Value, &Value)| {
         let three = returned.as_array().is_some_and(|parts| parts.len() == 3);
@@ -192,7 +202,7 @@ fn describe_txn_mismatch(workload: Workload, requested: &[Value], returned: &[Va
     };
     let (requested, returned) = requested.iter().zip(returned).find(|pair| !fits(pair))?;
     Some(format!(
-        "the step {requested} is answered by {}",
+        "the result {} does not match the requested operation {requested}",
         shorten::after(&returned.to_string(), MAX_QUOTED_CHARS)
     ))
 }

@@ -29,7 +29,7 @@ pub(super) fn fault_model(settings: &Settings) -> Vec<FaultClass> {
     }
     let model = settings.fault_model;
     let is_included = |fault: &&FaultClass| match fault {
-        Duplication => matches!(model, FaultModel::AllFaults | FaultModel::FrequentDuplicates),
+        Duplication => matches!(model, FaultModel::All | FaultModel::FrequentDuplicates),
         Crash | SlowDisk | FailingDisk | FullDisk => model != FaultModel::NoCrashesOrDuplicates,
         _ => true,
     };
@@ -100,14 +100,14 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use {Invariant::*, WorkloadKind::*};
     let faults = fault_model(settings);
     let own: &[Invariant] = match settings.workload {
-        Broadcast | GSet => &[NoFabricatedValues, NoLostWrites],
+        Broadcast | GSet => &[NoFabricatedValues, NoLostValues],
         WorkloadKind::UniqueIds => &[Invariant::UniqueIds],
-        PnCounter | GCounter => &[CounterMatchesAdditions, NoFabricatedValues],
-        Kafka => &[OneMessagePerOffset, NoSkippedMessages, NoLostWrites, NoFabricatedValues],
-        TxnListAppend | TxnRwRegister if settings.replicate_writes => &[NoLostWrites],
+        PnCounter | GCounter => &[CounterAccuracy, NoFabricatedValues],
+        Kafka => &[ConsistentOffsets, NoSkippedMessages, NoLostValues, NoFabricatedValues],
+        TxnListAppend | TxnRwRegister if settings.replicate_writes => &[NoLostValues],
         Echo | LinKv | TxnListAppend | TxnRwRegister => &[],
         Lock => &[MutualExclusion],
-        Election => &[OneLeaderPerTerm],
+        Election => &[ElectionSafety],
     };
     let consistency = match settings.workload {
         LinKv => Some("linearizable"),
@@ -122,8 +122,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     // Maelstrom lets any request fail, and its clients fall silent before the run ends.
     let must_serve =
         settings.is_client_timeout_sufficient() && !super::checks::maelstrom::is_selected(settings);
-    let served = must_serve.then_some(&RequestsServedAfterHealing);
-    let no_errors = (!settings.may_overload_built_in_program()).then_some(&NoProgramError);
+    let served = must_serve.then_some(&Availability);
+    let no_errors = (!settings.may_overload_built_in_program()).then_some(&NoProgramErrors);
     let own = own.iter().chain(served).filter(is_due).chain(&[ValidResponses]).chain(no_errors);
     claims.extend(own.map(|invariant| GuaranteeClaim::always(invariant.name(), &faults)));
     // Every stronger level forbids reading a value that was never written.
@@ -131,7 +131,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         claims.push(GuaranteeClaim::always(NoFabricatedValues.name(), &faults));
     }
     if settings.election_safety && settings.workload != Election {
-        claims.push(GuaranteeClaim::always(OneLeaderPerTerm.name(), &faults));
+        claims.push(GuaranteeClaim::always(ElectionSafety.name(), &faults));
     }
     let required = Requirement::BOTH
         .into_iter()

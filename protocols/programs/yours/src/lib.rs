@@ -34,7 +34,7 @@
 //! # Limits
 //! A program may come from anybody's link, so everything that it does is metered. A node that exceeds a limit stops, with a
 //! sentence that names the limit and the line. `web/manual/limits.md` lists the limits, and `limits.rs` and `budgets.rs` define
-//! them. The text of every error is hashed and must never change; `errors.rs` has the wording that users see.
+//! them. `errors.rs` turns the text of an error into the explanation that users see.
 
 mod actors;
 pub mod algorithms;
@@ -93,13 +93,10 @@ pub enum Actor {
 pub enum Timer {
     /// A timer set by the learner's program, as an index into the node's list of timer names.
     #[shown]
-    Own(u16),
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Timer(u16),
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(
@@ -178,7 +175,7 @@ impl Protocol for UserProgramProtocol {
     }
 
     fn program_timer_name(actor: &Actor, timer: Timer) -> Option<std::sync::Arc<str>> {
-        let (Actor::Node(node), Timer::Own(index)) = (actor, timer) else { return None };
+        let (Actor::Node(node), Timer::Timer(index)) = (actor, timer) else { return None };
         node.timer_name(index).cloned().or_else(|| actors::node::alarms::timer_name(index))
     }
 
@@ -264,7 +261,7 @@ impl Protocol for UserProgramProtocol {
     fn load_limits(_: &Settings) -> sim::lab::search_support::LoadLimits {
         let requirements =
             checks::requirements::Requirement::BOTH.map(|requirement| requirement.invariant().name());
-        let served = checks::invariants::Invariant::RequestsServedAfterHealing.name();
+        let served = checks::invariants::Invariant::Availability.name();
         sim::lab::search_support::LoadLimits {
             max_clients: None,
             timely_guarantees: [&requirements[..], &[served]].concat(),

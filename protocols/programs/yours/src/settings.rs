@@ -33,8 +33,7 @@ pub enum WorkloadKind {
 /// The choice of faults that the learner's program must tolerate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum FaultModel {
-    #[named("all")]
-    AllFaults,
+    All,
     NoDuplicates,
     NoCrashesOrDuplicates,
     FrequentDuplicates,
@@ -80,18 +79,18 @@ pub struct Settings {
     #[common]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common(300ms)]
-    pub think: Span,
+    pub think_time: Span,
     /// How long a client waits for a response before giving up. Clients never retry a request.
     #[span(1s, 10ms..=600s)]
     pub timeout: Span,
     /// How long the nodes have to converge once all faults have healed. After this time, every node must reflect every
     /// acknowledged update.
     #[span(2s, 10ms..=600s)]
-    pub settle: Span,
+    pub convergence_time: Span,
     /// The faults that chaos and searches inject, and that the program must tolerate. `no-duplicates` never delivers a message
     /// twice. `no-crashes-or-duplicates` also leaves out crashes and disk faults. `frequent-duplicates` has every fault,
     /// and always duplicates half of the messages to and from clients and services. You can still inject any fault by hand.
@@ -175,31 +174,31 @@ pub struct Settings {
 pub struct Potholes {
     /// The built-in counter program does not check whether it has already applied a request, so a duplicated request is counted
     /// twice.
-    #[breaks("No request deduplication", Invariant::CounterMatchesAdditions, Invariant::NoFabricatedValues)]
-    pub count_twice: bool,
+    #[breaks("No request deduplication", Invariant::CounterAccuracy, Invariant::NoFabricatedValues)]
+    pub no_deduplication: bool,
     /// The built-in counter program overwrites its sums with those in any gossip message, even if the message's sums are older.
-    #[breaks("Stale gossip overwrites newer sums", Invariant::CounterMatchesAdditions)]
+    #[breaks("Stale gossip overwrites newer sums", Invariant::CounterAccuracy)]
     pub last_message_wins: bool,
     /// The built-in counter program acknowledges an addition without flushing it to disk, so a crash can lose the addition.
-    #[breaks(
-        "Acknowledge without flushing",
-        Invariant::CounterMatchesAdditions,
-        Invariant::NoFabricatedValues
-    )]
-    pub forget_sync: bool,
+    #[breaks("Acknowledge without flushing", Invariant::CounterAccuracy, Invariant::NoFabricatedValues)]
+    pub no_flush: bool,
 }
 
 /// A text replacement that injects one deliberate bug into a built-in program, as `(is_enabled, correct line, buggy line)`.
 pub(crate) type BugInjectionEdit = (fn(&Potholes) -> bool, &'static str, &'static str);
 
 const BUG_INJECTION_EDITS: [BugInjectionEdit; 3] = [
-    (|potholes| potholes.count_twice, "        if r.msg_id > (this.last[r.src] ?? 0) {\n", "        {\n"),
+    (
+        |potholes| potholes.no_deduplication,
+        "        if r.msg_id > (this.last[r.src] ?? 0) {\n",
+        "        {\n",
+    ),
     (
         |potholes| potholes.last_message_wins,
         "        if m.sums[node].changes > this.sums[node].changes {\n",
         "        if m.sums[node].changes != this.sums[node].changes {\n",
     ),
-    (|potholes| potholes.forget_sync, "            flush();\n", ""),
+    (|potholes| potholes.no_flush, "            flush();\n", ""),
 ];
 
 /// The program that the nodes run: either the result of parsing a script, or an external program. The default value holds
@@ -398,15 +397,16 @@ impl Settings {
     /// Whether these settings give a correct program time to respond: the client timeout covers a request that is forwarded
     /// through another node, and processing is fast enough that the nodes are not overloaded.
     pub fn is_client_timeout_sufficient(&self) -> bool {
-        let way = self.latency_max * 4 + self.sync_max * 2 + self.work * 60;
+        let way = self.latency_max * 4 + self.sync_max * 2 + self.processing_time * 60;
         self.timeout > way * 2
-            && self.work * (12 * u64::from(self.nodes + self.total_clients())) <= Span::millis(100)
+            && self.processing_time * (12 * u64::from(self.nodes + self.total_clients())) <= Span::millis(100)
     }
 
-    /// Whether `settle`, the time that nodes get to converge after all faults have healed, is long enough. It must let an update
+    /// Whether `convergence_time`, the time that nodes get to converge after all faults have healed, is long enough. It must let an update
     /// reach every node even if a message is late, given that nodes gossip every 100 ms.
     pub fn is_convergence_time_sufficient(&self) -> bool {
-        self.settle >= self.latency_max * 8 + self.sync_max * 8 + self.work * 200 + Span::millis(500)
+        self.convergence_time
+            >= self.latency_max * 8 + self.sync_max * 8 + self.processing_time * 200 + Span::millis(500)
     }
 
     /// Whether the built-in program may exceed the limit on bytes in flight. Each node sends every other a message with an entry
@@ -419,7 +419,7 @@ impl Settings {
 
     /// The time within which clients must be served again after all faults have healed.
     pub fn max_recovery_time(&self) -> Span {
-        self.timeout * 2 + self.think * 2 + self.settle
+        self.timeout * 2 + self.think_time * 2 + self.convergence_time
     }
 }
 

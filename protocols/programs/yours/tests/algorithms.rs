@@ -147,7 +147,7 @@ fn an_edited_program_is_judged_by_the_same_workload() {
         ("token-ring", "if self.waiting:", "if self.waiting and me() != 'n2':", "no-starvation"),
         ("ring-election", "> me()", "< me()", "highest-wins"),
         ("bully", "if peer < me():", "if False:", "eventual-leader"),
-        ("bully", "\"wait_forever\"", "\"misspelt\"", "no mistake"),
+        ("bully", "\"wait_forever\"", "\"misspelt\"", "no-program-errors"),
         ("bully", "DRAW", with_invariant("mine").as_str(), "own-invariants"),
         ("bully", "DRAW", with_invariant("single_leader").as_str(), "single-leader"),
     ] {

@@ -9,7 +9,7 @@ use yours::LAB;
 
 fn run(code: &str, seconds: u64, settings: &[&str], commands: &[&str]) -> FinishedRun {
     // A run in which every node has stopped would go quiet before its end, so a last command keeps it going.
-    let last = format!("{}s redraw 1", seconds + 1);
+    let last = format!("{}s reseed 1", seconds + 1);
     let commands = [commands, &[&last]].concat();
     let mut setup =
         build_run_setup(&LAB, 1, ChaosLevel::None, Time::millis(seconds * 1_000), settings, &commands);
@@ -80,7 +80,7 @@ fn rewriting_an_unchanged_state_needs_no_flush() {
 #[test]
 fn clients_that_send_nothing_add_nothing_to_the_budget() {
     let settings =
-        ["workload=echo", "load=off", "think=1ms", "clients=12", "latency_min=0s", "latency_max=0s"];
+        ["workload=echo", "load=off", "think_time=1ms", "clients=12", "latency_min=0s", "latency_max=0s"];
     let played = run(&every_millisecond("if me() != \"n3\" { for i in 0..9000 {} }"), 2, &settings, &[]);
     assert!(played.trace.violations[0].sentence.contains("too much computation"));
 }
@@ -134,7 +134,7 @@ fn a_raft_runs_for_ten_minutes() {
     let played = run(include_str!("data/raft.rhai"), seconds, &["workload=lin-kv", "clients=6"], &faults);
     let stop = played.trace.facts.iter().find(|fact| fact.name == "fails");
     assert!(stop.is_none(), "{}", stop.unwrap().sentence);
-    let answers = played.trace.facts.iter().filter(|fact| fact.name == "answered").count() as u64;
+    let answers = played.trace.facts.iter().filter(|fact| fact.name == "response-received").count() as u64;
     assert!(answers > 5 * seconds, "{answers} answers");
 }
 
@@ -174,7 +174,7 @@ fn a_crash_keeps_the_flushed_part_of_an_appended_log() {
         }"#;
     let commands = ["0.1s echo c1 hello", "1s crash n1 keep 0", "1.1s restart n1"];
     let played = run(program, 2, &["workload=echo", "nodes=1", "clients=1", "load=off"], &commands);
-    let logged = played.trace.facts.iter().rfind(|fact| fact.name == "says").unwrap();
+    let logged = played.trace.facts.iter().rfind(|fact| fact.name == "logs").unwrap();
     assert!(logged.sentence.contains("[0 1 last]"), "{}", logged.sentence);
 }
 

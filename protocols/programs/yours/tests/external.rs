@@ -262,7 +262,7 @@ fn a_run_file_carries_its_recording() {
 fn with_a_time_limit_clients_keep_their_rate_and_then_stop() {
     let mut setup = setup(&program(Behaviour::Correct), &[]);
     // Each request waits about 2.5 ms for the disk, which must not lower the rate.
-    for setting in ["time_limit=2s", "think=6ms", "settle=10s"] {
+    for setting in ["time_limit=2s", "think_time=6ms", "convergence_time=10s"] {
         setup.parameters.assign(setting).unwrap();
     }
     let run = run_to_end(&LAB, setup);

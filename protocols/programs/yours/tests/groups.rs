@@ -83,7 +83,7 @@ fn each_group_has_its_own_leader_and_terms() {
     assert_eq!(played.simulation.who("leader"), Some(ActorId::node(left)));
 
     // Only the leader that has a successor in its own group is stale.
-    let replaced = finish(&run_in(&LAB, PROGRAM, STRICT, &["1s cut @right.leader"]));
+    let replaced = finish(&run_in(&LAB, PROGRAM, STRICT, &["1s partition @right.leader"]));
     let after = leaders(&replaced);
     assert_eq!(after.len(), 3);
     assert_eq!(Vec::from_iter(after.into_iter().filter(|it| it.1)), [(right, true)]);
@@ -92,8 +92,8 @@ fn each_group_has_its_own_leader_and_terms() {
 #[test]
 fn two_leaders_of_one_term_in_one_group_violate_election_safety() {
     let program = PROGRAM.replace("if len(self.votes) >", "if 'n4' in self.members or len(self.votes) >");
-    let run = run_in(&LAB, &program, STRICT, &["0s cut n4"]);
-    assert_eq!(violated(&run), ["one leader a term"]);
+    let run = run_in(&LAB, &program, STRICT, &["0s partition n4"]);
+    assert_eq!(violated(&run), ["election-safety"]);
     assert!(first_violation(&finish(&run)).contains("term 1 in right"));
 }
 
@@ -137,7 +137,7 @@ fn groups_cannot_excuse_a_second_leader() {
     ] {
         let settings = "workload=echo nodes=4 load=off election_safety=on";
         let run = run_in(&LAB, &format!("GROUPS = {groups}\n{node}"), settings, &[]);
-        assert_eq!(violated(&run) == ["one leader a term"], is_violated, "{groups}");
+        assert_eq!(violated(&run) == ["election-safety"], is_violated, "{groups}");
     }
 }
 
@@ -269,7 +269,7 @@ fn a_lab_expects_success_only_while_every_group_has_a_majority() {
         )
     };
     assert_eq!(violated_after(&leading("n1 n2 n5"), &[]), [""; 0]);
-    assert_eq!(violated_after(&leading("n5 n6"), &[]), ["one leader a term"]);
+    assert_eq!(violated_after(&leading("n5 n6"), &[]), ["election-safety"]);
 }
 
 #[test]

@@ -15,7 +15,7 @@ const LISTS: &str = "\
 # n1 is the clients' gateway, and n2 the server.
 safety: linearizable
 history: lists
-set: nodes=2 clients=2 think=100ms
+set: nodes=2 clients=2 think_time=100ms
 contacts: n1
 assume: local-clients
 admin: move shard=3 group=g2 | {who} moves shard {1} to {2} | Moves a shard.
@@ -114,6 +114,25 @@ fn a_correct_store_is_linearizable_whatever_its_administrators_ask() {
     }
 }
 
+/// Work that was saved before a setting was renamed must still belong to its assignment.
+#[test]
+fn a_lab_is_the_same_whichever_names_its_definition_uses() {
+    let lab_with = |assignment: &str, setting: &str| {
+        let header = format!("{LISTS}\nset: clients=2 {assignment}\n");
+        run_of(
+            &header,
+            &format!("{WORKLOAD}\ndef wait():\n    return setting(\"{setting}\")\n"),
+            STORE,
+            &[],
+            &[],
+        )
+    };
+    let current = lab_with("think_time=9ms", "convergence_time");
+    assert!(lab_with("think=9ms", "settle").has_same_lab(&current));
+    assert!(!lab_with("think=8ms", "settle").has_same_lab(&current));
+    assert!(!lab_with("think=9ms", "timeout").has_same_lab(&current));
+}
+
 #[test]
 fn a_duplicated_or_lost_append_is_not_linearizable() {
     let retried = ["1ms drop next 1 n2->n1", "10ms append c1 x 7", "1s get c2 x"];
@@ -130,7 +149,7 @@ fn a_duplicated_or_lost_append_is_not_linearizable() {
 
 #[test]
 fn many_appends_of_unknown_outcome_leave_the_history_decidable() {
-    let settings = ["clients=6", "think=10ms", "timeout=150ms"];
+    let settings = ["clients=6", "think_time=10ms", "timeout=150ms"];
     // The server first applies appends without being heard, and then misses others.
     let outage = ["1s link n2->n1 loss 100% for 2s", "3s crash n2", "5s restart n2"];
     for (program, verdict) in
@@ -152,7 +171,7 @@ fn a_list_must_be_a_list_of_integers() {
         [("{'values': []}", true), ("{'values': None}", false), ("{'values': ['7']}", false), ("{}", false)]
     {
         let program = format!("class Node:\n    def request(self, r):\n        reply(r, {body})\n");
-        let expected = Vec::from_iter((!is_valid).then_some("answers fit"));
+        let expected = Vec::from_iter((!is_valid).then_some("valid-responses"));
         assert_eq!(violated(&by_hand(&program, &["10ms get c1 x"])), expected, "{body}");
     }
     let run = by_hand(STORE, &[]);
@@ -222,8 +241,8 @@ fn election_safety_is_claimed_on_request() {
     for (setting, is_claimed) in [("election_safety=on", true), ("election_safety=off", false)] {
         let run = run_of(LISTS, WORKLOAD, STORE, &[setting], &[]);
         let claims = run.lab().claims(&run.parameters);
-        assert_eq!(claims.iter().any(|it| it.guarantee == "one leader a term"), is_claimed);
-        assert_eq!(run::verdict::guarantee_status::is_relevant(&run, "one leader a term"), is_claimed);
+        assert_eq!(claims.iter().any(|it| it.guarantee == "election-safety"), is_claimed);
+        assert_eq!(run::verdict::guarantee_status::is_relevant(&run, "election-safety"), is_claimed);
     }
 }
 
@@ -282,7 +301,7 @@ fn a_workload_s_client_is_metered() {
         ("return 'put x 1'", "“put” is not a client request"),
     ] {
         let workload = WORKLOAD.replace("self.value += 100", &format!("{body}\n        return None"));
-        let run = run_of(LISTS, &workload, STORE, &["think=10ms", "clients=1"], &[]);
+        let run = run_of(LISTS, &workload, STORE, &["think_time=10ms", "clients=1"], &[]);
         let mut simulation = run.lab().start(run.simulator_setup());
         let end = RunPosition::end_of(Time::millis(20_000));
         let stop = simulation.advance(end, u64::MAX, &mut TraceRecorder::discarding());

@@ -14,7 +14,7 @@ fn every_workload_has_a_program_that_holds() {
             assert_guarantees_hold_under_chaos(
                 &LAB,
                 20,
-                &[&format!("workload={workload}"), "think=100ms", language],
+                &[&format!("workload={workload}"), "think_time=100ms", language],
             );
         }
     }
@@ -24,11 +24,11 @@ fn every_workload_has_a_program_that_holds() {
 fn every_pothole_breaks_the_python_counter() {
     for pothole in LAB.potholes() {
         let mut run = high_chaos_run(&LAB);
-        for setting in ["language=python", "think=100ms", pothole.set] {
+        for setting in ["language=python", "think_time=100ms", pothole.set] {
             run.parameters.assign(setting).unwrap();
         }
         assert!(
-            (0..300).any(|seed| violated_guarantees(&run, seed).contains("the sum is right")),
+            (0..300).any(|seed| violated_guarantees(&run, seed).contains("counter-accuracy")),
             "{}",
             pothole.id
         );
@@ -38,36 +38,36 @@ fn every_pothole_breaks_the_python_counter() {
 /// Typical learner bugs: the workload, a piece of the built-in program, its buggy replacement, and the violated guarantee.
 const MISTAKES: [(&str, &str, &str, &str); 19] = [
     // The counter restarts after a crash.
-    ("unique-ids", "${me()}-${this.life}-${this.count}", "${me()}-${this.count}", "no id twice"),
+    ("unique-ids", "${me()}-${this.life}-${this.count}", "${me()}-${this.count}", "unique-ids"),
     // A write is acknowledged before it is durable.
-    ("broadcast", "    flush();\n", "", "nothing lost"),
+    ("broadcast", "    flush();\n", "", "no-lost-values"),
     // Gossip is sent once and never retried.
-    ("broadcast", "    set_timer(\"gossip\", 100);\n}\n\nfn message", "}\n\nfn message", "nothing lost"),
-    ("g-set", "        flush();\n", "", "nothing lost"),
+    ("broadcast", "    set_timer(\"gossip\", 100);\n}\n\nfn message", "}\n\nfn message", "no-lost-values"),
+    ("g-set", "        flush();\n", "", "no-lost-values"),
     // A node that never serves a request violates no safety property, so the liveness check must catch it.
-    ("pn-counter", "reply(r, #{ value: total });", "fail(r, 11, \"not now\");", "requests are served"),
-    (
-        "kafka",
-        "\"poll\" => answer.msgs = this.after(r.offsets),",
-        "\"poll\" => return,",
-        "requests are served",
-    ),
+    ("pn-counter", "reply(r, #{ value: total });", "fail(r, 11, \"not now\");", "availability"),
+    ("kafka", "\"poll\" => answer.msgs = this.after(r.offsets),", "\"poll\" => return,", "availability"),
     // A duplicated request is counted twice.
-    ("g-counter", "if r.msg_id > (this.last[r.src] ?? 0) {", "{", "the sum is right"),
+    ("g-counter", "if r.msg_id > (this.last[r.src] ?? 0) {", "{", "counter-accuracy"),
     // Every node answers from its local replica.
     ("lin-kv", "me() == \"n1\"", "true", "linearizable"),
-    ("lock", "this.holder = disk.state?.holder;", "", "one holder"),
+    ("lock", "this.holder = disk.state?.holder;", "", "mutual-exclusion"),
     // A vote is lost in a crash; a candidate wins with only its own vote.
-    ("election", "this.vote = disk.vote;", "", "one leader a term"),
-    ("election", "this.votes.len() * 2 > nodes().len()", "this.votes.len() > 0", "one leader a term"),
+    ("election", "this.vote = disk.vote;", "", "election-safety"),
+    ("election", "this.votes.len() * 2 > nodes().len()", "this.votes.len() > 0", "election-safety"),
     // Every node assigns offsets; a poll starts one offset too late; appended messages are not persisted.
-    ("kafka", "me() == \"n1\"", "true", "one message a place"),
-    ("kafka", "let place = offsets[key];", "let place = offsets[key] + 1;", "nothing skipped"),
-    ("kafka", "        flush();\n", "", "one message a place"),
+    ("kafka", "me() == \"n1\"", "true", "consistent-offsets"),
+    ("kafka", "let place = offsets[key];", "let place = offsets[key] + 1;", "no-skipped-messages"),
+    ("kafka", "        flush();\n", "", "consistent-offsets"),
     // A poll starts at the beginning or returns another message; a listed offset was never committed.
-    ("kafka", "let place = offsets[key];", "let place = 0;", "answers fit"),
-    ("kafka", "found[key] = messages;", "found[key] = messages + [[1000, -5]];", "nothing made up"),
-    ("kafka", "answer.offsets = this.kept.done", "answer.offsets = #{ \"0\": 1000000 }", "nothing made up"),
+    ("kafka", "let place = offsets[key];", "let place = 0;", "valid-responses"),
+    ("kafka", "found[key] = messages;", "found[key] = messages + [[1000, -5]];", "no-fabricated-values"),
+    (
+        "kafka",
+        "answer.offsets = this.kept.done",
+        "answer.offsets = #{ \"0\": 1000000 }",
+        "no-fabricated-values",
+    ),
     ("txn-list-append", "    flush();\n", "", "strict-serializable"),
     ("txn-rw-register", "me() == \"n1\"", "true", "strict-serializable"),
 ];
@@ -77,7 +77,7 @@ fn what_learners_get_wrong_is_found() {
     for (workload, right, wrong, promise) in testkit::every_nth_unless_deep(MISTAKES, 7) {
         let mut run = high_chaos_run(&LAB);
         run.parameters.assign(&format!("workload={workload}")).unwrap();
-        run.parameters.assign("think=100ms").unwrap();
+        run.parameters.assign("think_time=100ms").unwrap();
         let own = LAB.code(&run.parameters).unwrap();
         assert!(own.contains(right), "{workload}: {right}");
         run.parameters.set_code(Some(ProgramSource::new(&own.replace(right, wrong))));
@@ -99,7 +99,7 @@ fn an_indefinite_error_leaves_an_addition_open() {
             "fn request(r) {{ this.sum = this.sum ?? 0;
                  if r.type == \"add\" {{ this.sum += r.delta; fail(r, {code}, \"sorry\"); }} else {{ reply(r, #{{ value: this.sum }}); }} }}"
         ))));
-        violated_guarantees(&run, 1).contains("the sum is right")
+        violated_guarantees(&run, 1).contains("counter-accuracy")
     };
     assert_eq!([verdict(13), verdict(11)], [false, true]);
 }

@@ -33,7 +33,7 @@ fn logs(code: &str, commands: &[&str]) -> Vec<String> {
     assert_eq!(first_violation(&played), "");
     let facts = played.trace.facts.iter().filter_map(|fact| fact.downcast::<Fact>());
     facts
-        .filter_map(|fact| if let Fact::Says { text, .. } = fact { Some(text.to_string()) } else { None })
+        .filter_map(|fact| if let Fact::Logs { text, .. } = fact { Some(text.to_string()) } else { None })
         .collect()
 }
 

@@ -363,7 +363,7 @@ fn a_recording_stores_only_changes_and_an_older_one_has_only_log_lines() {
     )));
     let older = play(&run);
     assert_eq!(
-        (state(&older), older.trace.facts.iter().filter(|fact| fact.name == "says").count()),
+        (state(&older), older.trace.facts.iter().filter(|fact| fact.name == "logs").count()),
         (json!({}), 50)
     );
     let saved_again = record(&run);

@@ -70,7 +70,7 @@ fn an_election_must_replace_a_lost_leader() {
 #[test]
 fn a_lock_that_is_never_granted_makes_no_progress() {
     let program = r#"fn request(r) { fail(r, 22, "taken"); }"#;
-    assert_violates(Some(program), "workload=lock", &["requests are served"]);
+    assert_violates(Some(program), "workload=lock", &["availability"]);
 }
 
 #[test]
@@ -130,13 +130,13 @@ fn a_made_up_answer_is_no_substitute_for_a_stored_one() {
     let polls_another_log = "reply(r, {'send': {'offset': r.get('msg')}, 'poll': {'msgs': {'other': []}}, \
                              'list_committed_offsets': {'offsets': {}}}.get(r['type'], {}))";
     for (settings, answer, guarantee) in [
-        (registers, reads("0"), "nothing lost"),
-        (registers, reads("1"), "nothing lost"),
-        (lists, reads("[0]"), "nothing lost"),
-        (lists, reads("[1]"), "nothing lost"),
-        ("workload=g-set", is_absent.to_owned(), "nothing lost"),
-        ("workload=kafka list_commits=off", polls_another_log.to_owned(), "nothing lost"),
-        ("workload=election nodes=2", "reply(r, {'leader': 'n7', 'term': 1})".to_owned(), "answers fit"),
+        (registers, reads("0"), "no-lost-values"),
+        (registers, reads("1"), "no-lost-values"),
+        (lists, reads("[0]"), "no-lost-values"),
+        (lists, reads("[1]"), "no-lost-values"),
+        ("workload=g-set", is_absent.to_owned(), "no-lost-values"),
+        ("workload=kafka list_commits=off", polls_another_log.to_owned(), "no-lost-values"),
+        ("workload=election nodes=2", "reply(r, {'leader': 'n7', 'term': 1})".to_owned(), "valid-responses"),
     ] {
         let program = format!("class Node:\n    def request(self, r):\n        {answer}\n");
         let violated = violated_guarantees(&run_of(Some(&program), settings), 1);

@@ -27,12 +27,12 @@ fn trace_hash(main: &str, nodes: &str, end: Time) -> String {
 
 #[test]
 fn the_raft_store_keeps_its_trace_hash() {
-    assert_eq!(trace_hash("kv", "nodes=3", Time::millis(8_000)), "dcbf36adc113de5f");
+    assert_eq!(trace_hash("kv", "nodes=3", Time::millis(8_000)), "bddbe4c6017efe12");
 }
 
 #[test]
 fn the_sharded_store_keeps_its_trace_hash() {
-    assert_eq!(trace_hash("shardkv", "nodes=9", Time::millis(6_000)), "1e2f3c564252850d");
+    assert_eq!(trace_hash("shardkv", "nodes=9", Time::millis(6_000)), "de66bc87f95b2e07");
 }
 
 /// Plays a store, and compares the bytes that dropping its keyframes frees with their estimate and their budget. Returns the bytes

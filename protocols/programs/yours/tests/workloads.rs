@@ -43,7 +43,7 @@ fn only_lin_kv_makes_a_proxy_linearizable() {
     let is_linearizable = |service: &str| {
         let mut run = tests::run_helpers::high_chaos_run(&LAB);
         (run.chaos, run.end) = (ChaosLevel::None, Time::millis(3_000));
-        run.parameters = parameters_with_overrides(&LAB, &["workload=lin-kv", "think=20ms"]);
+        run.parameters = parameters_with_overrides(&LAB, &["workload=lin-kv", "think_time=20ms"]);
         run.parameters.set_code(Some(ProgramSource::new(&format!(
             r#"fn request(r) {{ this.client = r.src; send("{service}", r); }}
                fn message(m) {{ m.remove("src"); send(this.client, m); }}"#
@@ -79,7 +79,7 @@ fn flood(requests: &str) -> String {
         &code,
         10,
         &["load=off", "nodes=1", "latency_min=1ms", "latency_max=1ms"],
-        &["11s redraw 1"],
+        &["11s reseed 1"],
     ))
 }
 
@@ -100,7 +100,7 @@ fn read_only_clients_check_every_node() {
         let workload = format!("workload={workload}");
         assert_guarantees_hold_under_chaos(&LAB, 2, &[&workload, "clients=1"]);
         // Only n1 answers correctly. The other nodes claim to be empty.
-        let settings = [&workload, "clients=1", "settle=1s"];
+        let settings = [&workload, "clients=1", "convergence_time=1s"];
         let empty = r#"fn request(r) { if me() == "n1" { this.serve_request(r); } else {
             reply(r, switch r.type { "poll" => #{ msgs: #{ "0": [], "1": [], "2": [] } }, "read" => READ, _ => #{ offsets: #{} } }); } }"#;
         let read = if workload.ends_with("broadcast") { "#{ messages: [] }" } else { "#{ value: 0 }" };
@@ -137,8 +137,13 @@ fn violation_with_fixed_result(workload: &str, result: &str, requests: &[&str]) 
         r#"fn request(r) {{ if r.type == "add" {{ reply(r, #{{}}); }} else {{ reply(r, #{{ {result} }}); }} }}"#
     );
     // The last command keeps the run from going quiet.
-    let commands = [requests, &["6s redraw 1"]].concat();
-    violation(&run(&code, 5, &[&format!("workload={workload}"), "load=off", "settle=2s"], &commands))
+    let commands = [requests, &["6s reseed 1"]].concat();
+    violation(&run(
+        &code,
+        5,
+        &[&format!("workload={workload}"), "load=off", "convergence_time=2s"],
+        &commands,
+    ))
 }
 
 #[test]
@@ -182,7 +187,7 @@ fn an_impossible_sum_is_a_violation_before_the_nodes_have_had_time_to_converge()
 fn a_request_can_be_selected_by_its_type_or_by_its_operation() {
     let code = "fn request(r) { reply(r, #{}); }";
     let is_delivered = |kind: &str| {
-        let commands = [&format!("1ms drop next 1 c1->n1 {kind}"), "10ms broadcast c1 7", "3s redraw 1"];
+        let commands = [&format!("1ms drop next 1 c1->n1 {kind}"), "10ms broadcast c1 7", "3s reseed 1"];
         let played = run(code, 2, &["workload=broadcast", "load=off"], &commands);
         played.trace.timeline.operations[0].outcome == sim::trace::timeline_data::OperationOutcome::Ok
     };

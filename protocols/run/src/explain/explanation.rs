@@ -10,7 +10,7 @@ use sim::collections::ordered::SortedSet;
 use sim::environment::groups::Groups;
 use sim::ids::{ActorId, EventId, MessageId, OperationId};
 use sim::kit::{join_as_prose_list, with_indefinite_article};
-use sim::names::{DisplayNames, NameKind};
+use sim::names::NameKind;
 use sim::time::Time;
 use sim::trace::timeline_data::{
     MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, RoleCategory, TimelineActorState, Value,
@@ -59,7 +59,7 @@ pub(crate) struct TraceExplainer<'a> {
 }
 
 /// Describes an operation's outcome as its client saw it.
-pub(crate) fn describe_outcome(operation: &OperationRecord, names: DisplayNames) -> String {
+pub(crate) fn describe_outcome(operation: &OperationRecord) -> String {
     let OperationRecord { client, label, .. } = operation;
     let from = operation.answered_by.map_or_else(String::new, |node| format!(" from {node}"));
     match (operation.outcome, operation.output.first()) {
@@ -67,7 +67,7 @@ pub(crate) fn describe_outcome(operation: &OperationRecord, names: DisplayNames)
         (OperationOutcome::Unknown, _) => format!("{client}'s request “{label}” times out"),
         (OperationOutcome::Failed, None) => format!("{client}'s request “{label}” fails"),
         (OperationOutcome::Failed, Some(value)) => {
-            format!("{client}'s request “{label}” fails with “{}”", names.current_wording(&value.to_string()))
+            format!("{client}'s request “{label}” fails with “{value}”")
         }
         (OperationOutcome::Ok, None) => format!("{client} gets an acknowledgement{from} for “{label}”"),
         (OperationOutcome::Ok, _) if operation.function == "txn" => {
@@ -472,9 +472,8 @@ impl<'a> TraceExplainer<'a> {
         let mut moments: Vec<(u8, ExplanationStep)> = Vec::new();
         for operation in &operations {
             let event = operation.completed_by.unwrap_or(operation.invoked_by);
-            let sentence = self
-                .describe_transaction(operation, event)
-                .unwrap_or_else(|| describe_outcome(operation, self.trace.names()));
+            let sentence =
+                self.describe_transaction(operation, event).unwrap_or_else(|| describe_outcome(operation));
             moments.extend(self.explanation_step(event, sentence).map(|step| (0, step)));
         }
         let on_path = self.commands_influencing_causal_path(&path, first, last);

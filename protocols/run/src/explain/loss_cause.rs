@@ -2,7 +2,7 @@
 //!
 //! A lost message records its sender, its receiver and how it was lost. The cause is the most recent matching command
 //! that was still in effect, such as an unhealed partition between the two, a crash of the receiver or a lossy link. If
-//! a command names a role (`cut @leader`), the role is not resolved again and is assumed to match any node.
+//! a command names a role (`partition @leader`), the role is not resolved again and is assumed to match any node.
 
 use sim::command::{ActorSelector, Command, DiskFaultOrRepair, LinkSelector, MessageSelector};
 use sim::environment::sites::Sites;
@@ -56,7 +56,7 @@ impl<'a> MessageLossCauseFinder<'a> {
 
 /// The keywords of the commands that start or end message loss, plus `site`, which assigns nodes to sites.
 const MESSAGE_LOSS_COMMAND_KEYWORDS: [&str; 11] =
-    ["cut", "mend", "heal", "crash", "restart", "disk", "pause", "slow", "link", "drop", "site"];
+    ["partition", "reconnect", "heal", "crash", "restart", "disk", "pause", "slow", "link", "drop", "site"];
 
 /// Whether `command`, such as `heal`, ends every earlier fault that could have caused the message `arrow` to be lost.
 fn clears_faults_affecting_message(command: &Command, arrow: &MessageArrow) -> bool {
@@ -77,7 +77,7 @@ fn clears_faults_affecting_message(command: &Command, arrow: &MessageArrow) -> b
     }
 }
 
-/// Whether two `cut` commands describe the same network partition, ignoring their durations. If so, a `mend` command that names
+/// Whether two `partition` commands describe the same network partition, ignoring their durations. If so, a `reconnect` command that names
 /// `other` ends `partition`.
 fn is_same_partition(partition: &Command, other: &Command) -> bool {
     match (partition, other) {
@@ -213,24 +213,48 @@ mod tests {
         for (end, texts, wanted) in [
             (
                 MessageOutcome::LostToPartition,
-                &["cut n1", "pause n5 for 10ms", "crash n3"][..],
-                Some("cut n1"),
+                &["partition n1", "pause n5 for 10ms", "crash n3"][..],
+                Some("partition n1"),
             ),
-            (MessageOutcome::LostToPartition, &["cut n1 | n2 n3", "cut n3 | n4"], Some("cut n1 | n2 n3")),
-            (MessageOutcome::LostToPartition, &["cut n1→n2", "cut n2→n1"], Some("cut n1→n2")),
-            (MessageOutcome::LostToPartition, &["cut n1", "cut n2", "mend n2"], Some("cut n1")),
-            (MessageOutcome::LostToPartition, &["cut n1", "cut n2 for 10ms"], Some("cut n1")),
-            (MessageOutcome::LostToPartition, &["cut n1", "mend", "cut n4"], None),
-            (MessageOutcome::LostToPartition, &["cut @leader"], Some("cut @leader")),
             (
                 MessageOutcome::LostToPartition,
-                &["site a n1", "site b n2 n3", "cut a | b", "cut n3 | n4"],
-                Some("cut a | b"),
+                &["partition n1 | n2 n3", "partition n3 | n4"],
+                Some("partition n1 | n2 n3"),
             ),
-            (MessageOutcome::LostToPartition, &["site a n1", "cut a", "site a n3"], Some("cut a")),
-            (MessageOutcome::LostToPartition, &["site a n1", "site b n2", "cut a | b", "mend n1 | n2"], None),
+            (
+                MessageOutcome::LostToPartition,
+                &["partition n1→n2", "partition n2→n1"],
+                Some("partition n1→n2"),
+            ),
+            (
+                MessageOutcome::LostToPartition,
+                &["partition n1", "partition n2", "reconnect n2"],
+                Some("partition n1"),
+            ),
+            (
+                MessageOutcome::LostToPartition,
+                &["partition n1", "partition n2 for 10ms"],
+                Some("partition n1"),
+            ),
+            (MessageOutcome::LostToPartition, &["partition n1", "reconnect", "partition n4"], None),
+            (MessageOutcome::LostToPartition, &["partition @leader"], Some("partition @leader")),
+            (
+                MessageOutcome::LostToPartition,
+                &["site a n1", "site b n2 n3", "partition a | b", "partition n3 | n4"],
+                Some("partition a | b"),
+            ),
+            (
+                MessageOutcome::LostToPartition,
+                &["site a n1", "partition a", "site a n3"],
+                Some("partition a"),
+            ),
+            (
+                MessageOutcome::LostToPartition,
+                &["site a n1", "site b n2", "partition a | b", "reconnect n1 | n2"],
+                None,
+            ),
             (MessageOutcome::ReceiverDown, &["site a n2 n3", "crash a", "crash n3"], Some("crash a")),
-            (MessageOutcome::ReceiverDown, &["crash n2", "crash n1", "cut n2"], Some("crash n2")),
+            (MessageOutcome::ReceiverDown, &["crash n2", "crash n1", "partition n2"], Some("crash n2")),
             (MessageOutcome::ReceiverDown, &["crash n2", "restart n2"], None),
             (MessageOutcome::ReceiverDown, &["crash n2", "crash n1", "restart n1"], Some("crash n2")),
             (MessageOutcome::NeverSent, &["crash n1", "crash n2"], Some("crash n1")),
@@ -249,11 +273,11 @@ mod tests {
                 &["link n1 loss 10%", "link n3 loss 50%", "link all delay 5ms"],
                 Some("link n1 loss 10%"),
             ),
-            (MessageOutcome::LostOnLink, &["cut n1", "heal", "crash n2"], None),
+            (MessageOutcome::LostOnLink, &["partition n1", "heal", "crash n2"], None),
             (MessageOutcome::LostOnLink, &["link n1 loss 10%", "link n1 ok"], None),
             (MessageOutcome::LostOnLink, &["link n1 loss 10%", "link n3 ok"], Some("link n1 loss 10%")),
-            (MessageOutcome::LostToPartition, &["cut n1", "heal n3 n4"], Some("cut n1")),
-            (MessageOutcome::LostToPartition, &["cut n1", "heal n2"], None),
+            (MessageOutcome::LostToPartition, &["partition n1", "heal n3 n4"], Some("partition n1")),
+            (MessageOutcome::LostToPartition, &["partition n1", "heal n2"], None),
         ] {
             let marks = marks(texts);
             assert_eq!(

@@ -4,7 +4,6 @@ use crate::format::history::find_operation;
 use sim::client::ResponseNote;
 use sim::ids::{ActorId, EventId};
 use sim::kit::join_with;
-use sim::names::DisplayNames;
 use sim::trace::Trace;
 use sim::trace::timeline_data::{OperationOutcome, OperationRecord, Value};
 
@@ -52,11 +51,7 @@ impl Response {
 }
 
 /// The last response to `operation`, with the event in which it arrived. `None` if there was no response.
-pub fn last_response(
-    trace: &Trace,
-    names: DisplayNames,
-    operation: &OperationRecord,
-) -> Option<(EventId, Response)> {
+pub fn last_response(trace: &Trace, operation: &OperationRecord) -> Option<(EventId, Response)> {
     let end = EventId(operation.completed_by.map_or(u64::MAX, |event| event.0 + 1));
     let mut notes = trace.annotations_in::<ResponseNote>(operation.invoked_by..end);
     let note = notes.rfind(|(_, note)| note.operation == operation.id);
@@ -78,7 +73,7 @@ pub fn last_response(
             Some(result) if result.is_empty() => Response::Returned("an empty string".to_owned()),
             Some(result) => Response::Returned(result),
         },
-        OperationOutcome::Failed => Response::Failed(text.or_else(|| reason_in_output(operation, names))),
+        OperationOutcome::Failed => Response::Failed(text.or_else(|| reason_in_output(operation))),
         OperationOutcome::Unknown | OperationOutcome::Pending => Response::Indefinite(text),
     };
     Some((event, response))
@@ -110,11 +105,11 @@ fn format_reads(steps: &[Value]) -> String {
 }
 
 /// A failed compare-and-set returns the value that it found, and other failed operations may return their reason.
-fn reason_in_output(operation: &OperationRecord, names: DisplayNames) -> Option<String> {
+fn reason_in_output(operation: &OperationRecord) -> Option<String> {
     match (operation.function, operation.output.first()?) {
         ("cas", Value::Nil) => Some("the key has no value".to_owned()),
         ("cas", found) => Some(format!("the value is {found}")),
-        (_, Value::Text(reason)) => Some(names.current_wording(reason).into_owned()),
+        (_, Value::Text(reason)) => Some(reason.to_string()),
         _ => None,
     }
 }

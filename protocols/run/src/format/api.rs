@@ -143,7 +143,7 @@ impl RunRequest {
                 crate::run::validate_new_command(lab, &timed.command, &run.parameters, &run.commands);
             with_error_context("at", at, checked.map_err(ParseRunErrorKind::from))?;
         }
-        run.resolve_command_aliases();
+        run.update_command_names();
         run.sort_commands();
         crate::moves::place_moves(&mut run);
         if !run.has_room_for_command(0) {
@@ -259,7 +259,6 @@ pub fn lab_to_json(lab: &dyn Lab) -> Value {
     let defaults = sim::Parameters::defaults(lab.parameters());
     let claims = lab.claims(&defaults);
     let names = lab.names();
-    let alias = |kind, id| display_alias_for_id(names, kind, id);
     json!({
         "schema": JSON_SCHEMA_VERSION,
         "id": about.id,
@@ -272,7 +271,7 @@ pub fn lab_to_json(lab: &dyn Lab) -> Value {
         "parameters": lab.parameters().iter().map(|spec| parameter_to_json(names, spec)).collect::<Vec<_>>(),
         "potholes": lab.potholes().iter().map(|pothole| json!({
             "id": pothole.id, "set": pothole.set, "title": pothole.title, "breaks": pothole.breaks,
-            "alias": alias(NameKind::Setting, pothole.id),
+            "alias": null,
         })).collect::<Vec<_>>(),
         "faults": lab.faults(&defaults).iter().map(fault_class_name).collect::<Vec<_>>(),
         "guarantees": claims.iter().map(|claim| claim.guarantee).collect::<Vec<_>>(),
@@ -280,31 +279,27 @@ pub fn lab_to_json(lab: &dyn Lab) -> Value {
         "invariants": lab.invariants().iter().map(|invariant| json!({
             "name": invariant.name, "mode": format!("{:?}", invariant.mode).to_lowercase(), "doc": invariant.doc,
             "title": crate::verdict::guarantees::describe_guarantee(lab, invariant.name).title,
-            "alias": alias(NameKind::Guarantee, invariant.name),
+            "alias": null,
             "violation": names.get(NameKind::Guarantee, invariant.name).and_then(Name::violation_name),
         })).collect::<Vec<_>>(),
         "measures": lab.measures().iter().map(|measure| json!({
             "id": measure.id, "unit": measure.unit, "doc": measure.doc,
-            "title": names.title(NameKind::Measure, measure.id), "alias": alias(NameKind::Measure, measure.id),
+            "title": names.title(NameKind::Measure, measure.id), "alias": null,
         })).collect::<Vec<_>>(),
         "verbs": lab.verbs().iter().map(|verb| json!({
             "name": verb.name, "usage": verb.usage, "doc": verb.doc,
-            "title": names.title(NameKind::LabCommand, verb.name), "alias": alias(NameKind::LabCommand, verb.name),
+            "title": names.title(NameKind::LabCommand, verb.name), "alias": null,
         })).collect::<Vec<_>>(),
     })
 }
 
-fn display_alias_for_id(names: DisplayNames, kind: NameKind, id: &str) -> Option<&'static str> {
-    names.get(kind, id).and_then(Name::user_facing_alias)
-}
-
-/// Describes the lab's guarantee `id` as a JSON object with the keys `id`, `alias`, `title`, `definition` and `violation` (the
-/// name for a violation of it).
+/// Describes the lab's guarantee `id` as a JSON object with the keys `id`, `alias` (always null), `title`, `definition` and
+/// `violation` (the name for a violation of it).
 pub fn guarantee_to_json(lab: &dyn Lab, id: &str) -> Value {
     let name = crate::verdict::guarantees::describe_guarantee(lab, id);
     json!({
         "id": id,
-        "alias": display_alias_for_id(lab.names(), NameKind::Guarantee, id),
+        "alias": null,
         "title": name.title,
         "definition": name.definition,
         "violation": name.violation_name,
@@ -321,7 +316,7 @@ fn parameter_to_json(names: DisplayNames, parameter: &Parameter) -> Value {
     json!({
         "id": parameter.id,
         "title": names.title(NameKind::Setting, parameter.id),
-        "alias": display_alias_for_id(names, NameKind::Setting, parameter.id),
+        "alias": null,
         "counterpart": names.get(NameKind::Setting, parameter.id).and_then(Name::real_world_equivalent),
         "type": kind,
         "default": parameter.format_value(parameter.default),
@@ -354,6 +349,6 @@ pub fn fault_class_name(fault: &FaultClass) -> String {
         FaultClass::Lies { limit } => {
             format!("up to {}", sim::kit::pluralize((*limit).into(), "Byzantine node"))
         }
-        FaultClass::Verb(words) => (*words).to_owned(),
+        FaultClass::Verb { text: words, .. } => (*words).to_owned(),
     }
 }

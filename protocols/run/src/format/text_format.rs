@@ -1,7 +1,7 @@
 //! The text format of a run, used in run files, scripts and (compressed) links. Each line holds one statement:
 //!
 //! ```text
-//! potholes 1                      the format version; must come first
+//! potholes 2                      the format version; must come first
 //! lab raft 2                      the lab and its revision
 //! > history: lists                the lab's definition, if an assignment brought it
 //! set nodes=3                     the initial value of a parameter
@@ -31,7 +31,9 @@ use sim::time::{ParseSpanError, RunPosition, Time};
 use text::shorten;
 
 /// The version of the text format.
-pub const FORMAT_VERSION: u32 = 1;
+pub const FORMAT_VERSION: u32 = 2;
+/// The first version of the text format. It has the same statements, but former names, and a digest that is no longer computed.
+const FIRST_FORMAT_VERSION: u32 = 1;
 /// The maximum size of a run's text, in bytes. It leaves room for the largest program and its commands.
 pub const MAX_RUN_TEXT_BYTES: usize = 512 * 1024;
 /// The maximum length of a line in a run's text, in bytes. It leaves room for the longest command and its time. That includes the
@@ -55,13 +57,13 @@ pub struct ParseRunError {
 /// The kinds of error in the text of a run.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum ParseRunErrorKind {
-    /// The text is not a run file, because its first statement is not a header such as `potholes 1`. Holds the start of the line
+    /// The text is not a run file, because its first statement is not a header such as `potholes 2`. Holds the start of the line
     /// that was found instead.
     #[error("a run file must start with “potholes {FORMAT_VERSION}”, but {}", describe_first_line(.0))]
     NotARun(String),
     /// The format version is not supported.
     #[error(
-        "this file uses format {0}, but this version reads only format {FORMAT_VERSION}. Try a newer version of Potholes"
+        "this file uses format {0}, but this version reads only formats up to {FORMAT_VERSION}. Try a newer version of Potholes"
     )]
     Format(String),
     /// The `lab` line is missing.
@@ -227,6 +229,7 @@ struct RunTextParser {
     has_seed_line: bool,
     has_chaos_line: bool,
     has_run_length_line: bool,
+    format_version: u32,
     expected_digest: Option<u64>,
     shown_moment: Option<RunPosition>,
     /// The source of the user's program, joined from the `|` lines read so far.
@@ -267,7 +270,7 @@ impl RunTextParser {
                 // Parameters that the file does not set take the defaults of the saved revision.
                 let then = u32::try_from(revision).unwrap_or(u32::MAX);
                 run.parameters =
-                    Parameters::defaults_at_revision(lab.parameters(), then).with_name_aliases(lab.names());
+                    Parameters::defaults_at_revision(lab.parameters(), then).with_names(lab.names());
                 self.lab_revision_warning = Some(format!(
                     "this run was saved with another version of the lab ({id} revision {revision}, now {here}), \
                      so it may replay differently"
@@ -382,7 +385,7 @@ impl RunTextParser {
             }
             run.lab().check(&timed.command, &run.parameters).map_err(|error| at_line(error.into()))?;
         }
-        run.resolve_command_aliases();
+        run.update_command_names();
         run.sort_commands();
         let shown = self.shown_moment.unwrap_or(RunPosition::START);
         if shown.at > run.end {
@@ -391,7 +394,8 @@ impl RunTextParser {
         if !run.has_room_for_command(0) {
             return Err(at_end(ParseRunErrorKind::TextTooLong));
         }
-        Ok(ParsedRun { run, shown, digest: self.expected_digest, warning: self.lab_revision_warning })
+        let digest = self.expected_digest.filter(|_| self.format_version != FIRST_FORMAT_VERSION);
+        Ok(ParsedRun { run, shown, digest, warning: self.lab_revision_warning })
     }
 }
 
@@ -402,7 +406,7 @@ fn reject_duplicate_statement(
     if is_first_occurrence { Ok(()) } else { Err(ParseRunErrorKind::Twice(keyword)) }
 }
 
-/// Parses a time (a [`RunPosition`]) followed by a command, such as `1.5s cut n1 | n2`.
+/// Parses a time (a [`RunPosition`]) followed by a command, such as `1.5s partition n1 | n2`.
 ///
 /// # Errors
 /// Fails if the time or the command is malformed.
@@ -481,8 +485,40 @@ impl Run {
     /// Serialises the run in the text format. `shown_moment` is the playback position to save, and `trace_digest` is the hash of
     /// the run's trace at that position; both are optional. The same inputs always produce the same text.
     pub fn to_text(&self, shown_moment: Option<RunPosition>, trace_digest: Option<u64>) -> String {
+        let commands = self.commands.iter().map(|timed| timed.command.to_string()).collect();
+        let mut text = self.statements(FORMAT_VERSION, self.parameters.non_default_assignments(), commands);
+        if let Some(digest) = trace_digest {
+            text.push_str(&format!("digest {:08x}\n", short_digest(digest)));
+        }
+        if let Some(shown) = shown_moment {
+            text.push_str(&format!("shown {shown}\n"));
+        }
+        text
+    }
+
+    /// A text that identifies this run in every release, because it has the first format and the original names. Saved work
+    /// contains digests of it.
+    pub fn identity(&self) -> String {
+        self.statements(FIRST_FORMAT_VERSION, self.original_assignments(), self.original_commands())
+    }
+
+    /// The settings that differ from their defaults, with [their original names](sim::names::DisplayNames::original_id).
+    pub fn original_assignments(&self) -> Vec<String> {
+        let names = self.lab().names();
+        let changed = self.parameters.changed();
+        changed.map(|(spec, value)| names.original_assignment(spec.id, &spec.format_value(value))).collect()
+    }
+
+    /// The text of each command, with [its original names](sim::names::DisplayNames::original_id).
+    pub fn original_commands(&self) -> Vec<String> {
+        let names = self.lab().names();
+        self.commands.iter().map(|timed| names.original_command_text(&timed.command)).collect()
+    }
+
+    /// All lines that define the run, given the texts of its changed settings and of its commands.
+    fn statements(&self, format_version: u32, assignments: Vec<String>, commands: Vec<String>) -> String {
         let about = self.lab().about();
-        let mut text = format!("potholes {FORMAT_VERSION}\nlab {} {}\n", about.id, about.revision);
+        let mut text = format!("potholes {format_version}\nlab {} {}\n", about.id, about.revision);
         let mut line = |words: String| {
             text.push_str(&words);
             text.push('\n');
@@ -490,7 +526,7 @@ impl Run {
         for definition in self.lab().definition().unwrap_or_default().lines() {
             line(format!("> {definition}"));
         }
-        for set in self.parameters.non_default_assignments() {
+        for set in assignments {
             line(format!("set {set}"));
         }
         line(format!("seed {}", self.seed));
@@ -499,19 +535,13 @@ impl Run {
         for code in self.parameters.code().into_iter().flat_map(|code| code.text().split('\n')) {
             line(format!("| {code}"));
         }
-        for timed in &self.commands {
+        for (timed, command) in self.commands.iter().zip(commands) {
             let off = if timed.disabled { "off " } else { "" };
-            line(format!("{off}at {} {}", timed.at, timed.command));
+            line(format!("{off}at {} {command}", timed.at));
         }
         let recording = self.parameters.code().and_then(ProgramSource::recorded_output).unwrap_or_default();
         for part in recording.as_bytes().chunks(PROGRAM_OUTPUT_BYTES_PER_LINE) {
             line(format!("recording {}", String::from_utf8_lossy(part)));
-        }
-        if let Some(digest) = trace_digest {
-            line(format!("digest {:08x}", short_digest(digest)));
-        }
-        if let Some(shown) = shown_moment {
-            line(format!("shown {shown}"));
         }
         text
     }
@@ -529,6 +559,7 @@ fn parse(text: &str, labs: &LabList) -> Result<ParsedRun, ParseRunError> {
         has_seed_line: false,
         has_chaos_line: false,
         has_run_length_line: false,
+        format_version: FORMAT_VERSION,
         expected_digest: None,
         shown_moment: None,
         program_source: None,
@@ -558,7 +589,7 @@ fn parse(text: &str, labs: &LabList) -> Result<ParsedRun, ParseRunError> {
         if has_header {
             parser.parse_statement(words, line, labs).map_err(at_line)?;
         } else {
-            validate_header_line(words).map_err(at_line)?;
+            parser.format_version = parse_header_line(words).map_err(at_line)?;
             has_header = true;
             if let Some((line, words)) = lab {
                 parser
@@ -573,16 +604,13 @@ fn parse(text: &str, labs: &LabList) -> Result<ParsedRun, ParseRunError> {
     parser.finish(last)
 }
 
-/// Checks that `line` is the header of a run file: the word `potholes`, followed by [`FORMAT_VERSION`]. Any other version is an
-/// error.
-fn validate_header_line(line: &str) -> Result<(), ParseRunErrorKind> {
+/// Reads the header of a run file, which is the word `potholes` and a supported format version. Returns that version.
+fn parse_header_line(line: &str) -> Result<u32, ParseRunErrorKind> {
     let (name, format) = split_first_word(line);
     if name != "potholes" {
         return Err(ParseRunErrorKind::NotARun(truncate_for_error(line)));
     }
-    if parse_unsigned(format) == Some(u64::from(FORMAT_VERSION)) {
-        Ok(())
-    } else {
-        Err(ParseRunErrorKind::Format(truncate_for_error(format)))
-    }
+    (FIRST_FORMAT_VERSION..=FORMAT_VERSION)
+        .find(|version| parse_unsigned(format) == Some(u64::from(*version)))
+        .ok_or_else(|| ParseRunErrorKind::Format(truncate_for_error(format)))
 }

@@ -57,7 +57,7 @@ pub(crate) fn preview(
         changes: changes(&before, &after, lab.names()),
         facts: facts.collect(),
         sent: after.in_flight.iter().filter(|flight| flight.id >= first_message).map(Message::of).collect(),
-        responses: responses(&trace, lab.names()),
+        responses: responses(&trace),
         violations: violations.collect(),
         digest: fork.digest(),
     })
@@ -72,13 +72,13 @@ fn changes(before: &ClusterView, after: &ClusterView, names: DisplayNames) -> Ve
     all.filter(|change| change.before != change.after).collect()
 }
 
-fn responses(trace: &Trace, names: DisplayNames) -> Vec<Response> {
+fn responses(trace: &Trace) -> Vec<Response> {
     let completed = trace.history.iter().filter_map(|(_, step)| match step {
         HistoryStep::Completed(id) => find_operation(trace, *id),
         HistoryStep::Invoked(_) => None,
     });
     let describe = |operation: &OperationRecord| {
-        let text = match last_response(trace, names, operation) {
+        let text = match last_response(trace, operation) {
             Some((_, response)) => response.with_request(operation),
             None => format!("{}: no response", operation.label),
         };

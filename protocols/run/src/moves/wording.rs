@@ -60,7 +60,7 @@ pub(super) fn describe(names: DisplayNames, command: &Command) -> (String, Strin
         Command::Moves(ModeCommand::Sync(node)) => {
             ("Finish sync".to_owned(), format!("Finish {node}'s disk sync"))
         }
-        _ => (names.format_with_aliases(command), as_sentence(&names.describe_command(command))),
+        _ => (command.to_string(), as_sentence(&names.describe_command(command))),
     }
 }
 

@@ -118,7 +118,7 @@ impl BoardSpec {
         admits(&self.offers, kind) || kind == "restart" && self.offers("crash")
     }
 
-    /// Whether the board offers `command` whenever the run allows it. The command's aliases must be resolved.
+    /// Whether the board offers `command` whenever the run allows it. The command must have no former names.
     pub fn allows(&self, command: &Command) -> bool {
         let shows = |who: &ActorSelector| who.actor().is_none_or(|actor| self.shows_actor(actor));
         let shows_kind = |name: &std::sync::Arc<str>| {

@@ -133,13 +133,13 @@ impl Playback {
         mut command: Command,
         max_rounding: Option<sim::Span>,
     ) -> Result<IssuedCommand, RunEditError> {
-        self.lab().names().resolve_aliases(&mut command);
+        self.lab().names().update_names(&mut command);
         self.finish_seek_after_edit();
         self.validate_command(&command)?;
         if self.run.commands.len() >= MAX_COMMANDS {
             return Err(RunEditError::TooManyCommands);
         }
-        let text = self.lab().names().format_with_aliases(&command);
+        let text = command.to_string();
         let move_position = self.finish_move_and_place_next(&command);
         let at = move_position.unwrap_or_else(|| self.position_for_new_command(max_rounding));
         if at.at > crate::run::MAX_RUN_LENGTH {
@@ -273,10 +273,7 @@ impl Playback {
         let mut run = self.run.clone();
         run.parameters.assign(assignment)?;
         run.drop_invalid_commands();
-        let text = format!(
-            "set {}",
-            self.lab().names().format_setting_with_aliases(&format!("{}={value}", spec.id))
-        );
+        let text = format!("set {}", format!("{}={value}", spec.id));
         self.replace_run(run, &text, true);
         Ok(IssuedCommand { at: RunPosition::START, branched: true, text })
     }
@@ -305,7 +302,7 @@ impl Playback {
         let mut run = self.run.clone();
         TimedCommand::sort(&mut commands);
         run.set_commands_keeping_length(commands);
-        run.resolve_command_aliases();
+        run.update_command_names();
         if run != self.run {
             self.replace_run(run, label, false);
         }
@@ -318,10 +315,7 @@ impl Playback {
             return false;
         }
         let taken = commands.remove(index);
-        self.replace_commands_with_undo_label(
-            commands,
-            &format!("remove {}", self.lab().names().format_with_aliases(&taken.command)),
-        );
+        self.replace_commands_with_undo_label(commands, &format!("remove {}", taken.command));
         true
     }
 
@@ -330,11 +324,7 @@ impl Playback {
         let mut commands = self.run.commands.clone();
         let Some(timed) = commands.get_mut(index) else { return false };
         timed.disabled = !timed.disabled;
-        let label = format!(
-            "{} {}",
-            if timed.disabled { "disable" } else { "enable" },
-            self.lab().names().format_with_aliases(&timed.command)
-        );
+        let label = format!("{} {}", if timed.disabled { "disable" } else { "enable" }, timed.command);
         self.replace_commands_with_undo_label(commands, &label);
         true
     }
@@ -347,7 +337,7 @@ impl Playback {
         }
         let mut timed = commands.remove(index);
         timed.at = to.min(RunPosition::end_of(self.run.end));
-        let label = format!("move {}", self.lab().names().format_with_aliases(&timed.command));
+        let label = format!("move {}", timed.command);
         let new_index = commands.partition_point(|other| other.at <= timed.at);
         commands.insert(new_index, timed);
         self.replace_commands_with_undo_label(commands, &label);

@@ -35,7 +35,7 @@ impl Playback {
 
     /// Any command as a move, with its words and its caveat.
     pub fn move_for(&self, mut command: Command) -> Move {
-        self.lab().names().resolve_aliases(&mut command);
+        self.lab().names().update_names(&mut command);
         let offered = self.board().and_then(|board| board.moves().find(|offered| offered.command == command));
         offered.cloned().unwrap_or_else(|| on_demand::call(|| self.move_maker().make(command, None)))
     }
@@ -54,7 +54,7 @@ impl Playback {
             return None;
         }
         let mut command = command.clone();
-        self.lab().names().resolve_aliases(&mut command);
+        self.lab().names().update_names(&mut command);
 
         let fork = self.simulation_after_move()?;
         on_demand::call(|| moves::preview(self.lab(), fork, &self.trace.timeline.operations, command))

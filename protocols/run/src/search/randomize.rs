@@ -11,6 +11,7 @@ use sim::environment::random::{KeyedRng, RandomPurpose};
 use sim::ids::ActorId;
 use sim::lab::parameter::{Parameter, ParameterKind, ParameterValue};
 use sim::lab::{FaultClass, StopReason};
+use sim::names::NameKind;
 use sim::time::{RunPosition, Span, Time};
 use sim::trace::TraceRecorder;
 
@@ -82,7 +83,7 @@ fn randomize_settings(run: &mut Run, rng: &mut KeyedRng) {
             RandomPurpose::RandomFaultInjection,
             SETTINGS_RANDOM_STREAM_ID,
             1,
-            sim::trace::digest::hash_of(parameter.id),
+            sim::trace::digest::hash_of(lab.names().original_id(NameKind::Setting, parameter.id)),
         );
         let is_free = !parameter.pothole
             && run.parameters.value_at(at) == Some(parameter.default)

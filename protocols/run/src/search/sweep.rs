@@ -214,11 +214,10 @@ pub fn replay_command_line(run: &Run) -> String {
     if run.lab().definition().is_some() {
         return replay_link();
     }
-    let names = run.lab().names();
     let mut line =
         format!("potholes run {} --seed {} --for {}", run.lab_id(), run.seed, RunPosition::at(run.end));
     for set in run.parameters.non_default_assignments() {
-        line.push_str(&format!(" --set {}", names.format_setting_with_aliases(&set)));
+        line.push_str(&format!(" --set {}", set));
     }
     if let Some(code) = run.parameters.code().filter(|code| code.is_external()) {
         line.push_str(&external_program_cli_flags(run, code));
@@ -231,10 +230,7 @@ pub fn replay_command_line(run: &Run) -> String {
         line.push_str(&format!(" --chaos {}", run.chaos));
     }
     for timed in crate::run::enabled_commands(&run.commands) {
-        line.push_str(&format!(
-            " --at {}",
-            shell_word(&format!("{} {}", timed.at, names.format_with_aliases(&timed.command)))
-        ));
+        line.push_str(&format!(" --at {}", shell_word(&format!("{} {}", timed.at, timed.command))));
     }
     line
 }

@@ -104,7 +104,7 @@ impl Conclusion<'_> {
             let real = name.and_then(Name::real_world_equivalent);
             let is_setup = !SCENARIO_SETTINGS.contains(&spec.id) && !TIMING_SETTINGS.contains(&spec.id);
             let matters = necessary.contains(&index) && is_setup && (!spec.pothole || real.is_some());
-            let set = run.lab().names().format_setting_with_aliases(&assignment(run, index));
+            let set = assignment(run, index).to_string();
             match real {
                 Some(real) if matters => Some(format!("`{set}` ({real})")),
                 _ => (matters || is_configured && name.is_some_and(Name::is_always_stated))
@@ -170,7 +170,7 @@ impl Conclusion<'_> {
 
     fn fix(&self, set: &str, keep: Option<&str>, step: Option<usize>) -> String {
         let Failure { run, harm, .. } = self.failure;
-        let typed = |set: &str| format!("`{}`", run.lab().names().format_setting_with_aliases(set));
+        let typed = |set: &str| format!("`{}`", set);
         if self.remedy.is_some_and(|it| it.change.withdraws(run, harm)) {
             return format!(
                 "A rerun with {} reports no violation, but with that setting the lab does not offer this guarantee.",
@@ -199,7 +199,6 @@ impl Conclusion<'_> {
 
     fn conditions(&self) -> Conditions {
         let (Minimal { run, untested, .. }, failure) = (self.minimal, self.failure);
-        let names = run.lab().names();
         let commands = || {
             with_givens(run)
                 .filter(|(timed, is_given)| !is_given && !untested.contains(timed))
@@ -216,7 +215,7 @@ impl Conclusion<'_> {
                 sim::Command::Fire { who, .. } if failure.runs_program() => {
                     format!("{who}'s timer firing early{when}")
                 }
-                command => format!("`{}`{when}", names.format_with_aliases(command)),
+                command => format!("`{}`{when}", command),
             }
         };
         let mut parts: Vec<String> = Vec::new();
@@ -239,7 +238,7 @@ impl Conclusion<'_> {
         }
         // A scripted failure always depends on its timing.
         let notable = settings.iter().filter(|set| !TIMING_SETTINGS.iter().any(|id| set.starts_with(id)));
-        parts.extend(notable.map(|set| format!("`{}`", names.format_setting_with_aliases(set))));
+        parts.extend(notable.map(|set| format!("`{}`", set)));
         let has_moves = sim::command::moves::with_mode(&run.commands)
             .any(|(timed, is_move)| is_move && timed.at.at <= self.minimal.harm.at);
         let opening = match (faults.is_empty() && untested.is_empty(), has_moves) {

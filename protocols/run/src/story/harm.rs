@@ -404,9 +404,9 @@ mod tests {
     fn a_lab_declares_which_of_its_guarantees_detects_lost_writes() {
         let detects = |lab, id| is_lost_write_guarantee(catalog::lab(lab).unwrap(), id);
         for lab in ["raft", "chain", "dynamo", "regions"] {
-            assert!(detects(lab, "an acknowledged write survives"), "{lab}");
+            assert!(detects(lab, "durability"), "{lab}");
         }
-        assert!(detects("log", "ok survives") && !detects("raft", "ok survives"));
-        assert!(detects("yours", "no-lost-write") && !detects("raft", "at most one leader a term"));
+        assert!(detects("log", "durability") && !detects("paxos", "durability"));
+        assert!(detects("yours", "no-lost-write") && !detects("raft", "election-safety"));
     }
 }

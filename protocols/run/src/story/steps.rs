@@ -234,7 +234,7 @@ impl<'a> Narrator<'a> {
             .iter_for_event(event)
             .find(|fact| fact.is_key_event && fact.actor == operation.client);
         let clause = describe_transaction(operation).or(own.map(|it| it.sentence.to_string()));
-        let mut clause = clause.unwrap_or_else(|| describe_outcome(operation, trace.names()));
+        let mut clause = clause.unwrap_or_else(|| describe_outcome(operation));
         clause.extend(self.failure.outlives_its_sender(event).then_some(" (sent before the crash)"));
         Beat { actors: Vec::from_iter(operation.answered_by), ..Beat::new(event, Purpose::Request, clause) }
     }

@@ -386,7 +386,7 @@ fn first_command_outside<'a, 'b>(
     let elsewhere =
         claimed.flat_map(|term| &term.claimed_by_lab.tolerates).filter(|class| !tolerated.contains(class));
     let word = |class: &FaultClass| match class {
-        FaultClass::Verb(text) => text.split(' ').next(),
+        FaultClass::Verb { text, .. } => text.split(' ').next(),
         _ => None,
     };
     let excluded_verbs: Vec<&str> = elsewhere.filter_map(word).collect();

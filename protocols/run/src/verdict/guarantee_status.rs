@@ -216,7 +216,7 @@ pub fn is_relevant(run: &Run, guarantee: &str) -> bool {
     }
     let Ok((index, _)) = parameters.find("workload") else {
         let ignores_elections = parameters.get("election_safety") == Some(sim::ParameterValue::Switch(false));
-        let is_unasked = ignores_elections && guarantee == "one leader a term";
+        let is_unasked = ignores_elections && guarantee == "election-safety";
         return !is_unasked && guarantee != crate::verdict::guarantees::OWN_INVARIANTS;
     };
     let mut usual = sim::Parameters::defaults(lab.parameters());

@@ -120,7 +120,7 @@ pub(crate) fn ineffective_commands(
 fn command_rejection_reason(trace: &Trace, handler: EventId) -> Option<String> {
     let facts = trace.facts.range(trace.facts.first_fact_index_from_event(handler)..);
     let fact = facts.take_while(|fact| fact.event == handler).find(|fact| fact.name == "declined")?;
-    fact.values.first().map(|reason| trace.names().current_wording(&reason.to_string()).into_owned())
+    fact.values.first().map(ToString::to_string)
 }
 
 fn describe_run_ended_reason(run: &Run, now: Time) -> String {

@@ -274,7 +274,7 @@ fn healthy_periods(trace: &Trace, claim: &GuaranteeClaim, now: Time) -> Vec<(Tim
 fn self_healing_fault_end_time(executed: &ExecutedCommand, claim: &GuaranteeClaim) -> Option<Time> {
     let Some(Command::LabCommand { verb, words, .. }) = executed.command.as_ref() else { return None };
     let of_chaos = |fault: &FaultClass| match fault {
-        FaultClass::Verb(text) => text.split(' ').next() == Some(&*verb),
+        FaultClass::Verb { text, .. } => text.split(' ').next() == Some(&*verb),
         _ => false,
     };
     let span: Span = words.last()?.parse().ok()?;
@@ -459,7 +459,13 @@ mod tests {
     #[test]
     fn it_is_not_calm_before_a_surge_is_over() {
         let of = |marks: &[(u64, &str)]| {
-            healthy_periods_of(&[FaultClass::Crash, FaultClass::Verb("surge c1 16x 2s")], marks)
+            healthy_periods_of(
+                &[
+                    FaultClass::Crash,
+                    FaultClass::Verb { text: "surge c1 16x 2s", stream: 0x47d5_17ff_06f8_4249 },
+                ],
+                marks,
+            )
         };
         assert_eq!(of(&[(1_000, "crash n1"), (2_000, "heal")]), [(0, 1_000), (2_000, 9_000)]);
         assert_eq!(of(&[(1_500, "surge c1 16x 2s"), (2_000, "heal")]), [(0, 1_500), (3_500, 9_000)]);
@@ -473,11 +479,19 @@ mod tests {
         let one = |marks: &[(u64, &str)]| {
             healthy_periods_of(&[FaultClass::Crash, FaultClass::Lies { limit: 1 }], marks)
         };
-        let liar =
-            [(1_000, "lie n2 whim"), (2_000, "heal"), (3_000, "lie n1 whim"), (4_000, "lie n1 silent")];
+        let liar = [
+            (1_000, "byzantine n2 random"),
+            (2_000, "heal"),
+            (3_000, "byzantine n1 random"),
+            (4_000, "byzantine n1 silent"),
+        ];
         assert_eq!(one(&liar), [(0, 9_000)], "n2 has told the truth since the heal");
-        assert_eq!(one(&[&liar[..], &[(5_000, "lie n1 off")]].concat()), [(0, 9_000)]);
-        assert_eq!(one(&[&liar[..], &[(5_000, "lie n2 whim")]].concat()), [(0, 5_000)], "these are two");
+        assert_eq!(one(&[&liar[..], &[(5_000, "byzantine n1 off")]].concat()), [(0, 9_000)]);
+        assert_eq!(
+            one(&[&liar[..], &[(5_000, "byzantine n2 random")]].concat()),
+            [(0, 5_000)],
+            "these are two"
+        );
         assert_eq!(
             healthy_periods_of(&[FaultClass::Crash], &liar),
             [(0, 1_000), (2_000, 3_000)],

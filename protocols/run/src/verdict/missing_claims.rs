@@ -74,11 +74,7 @@ impl MissingClaim {
     fn format_settings(&self, settings: &[Change]) -> String {
         let format = |(index, value): &Change| {
             let spec = &self.parameters.specs()[*index];
-            self.lab.names().format_setting_with_aliases(&format!(
-                "{}={}",
-                spec.id,
-                spec.format_value(*value)
-            ))
+            format!("{}={}", spec.id, spec.format_value(*value))
         };
         sim::kit::join_with(settings.iter().map(format), " and ")
     }

@@ -6,7 +6,6 @@ use crate::format::request_types::{received_type, recorded_kinds};
 use crate::run::Run;
 use sim::command::{ActorSelector, Command, LinkSelector};
 use sim::lab::parameter::ParameterValue;
-use sim::names::{DisplayNames, NameKind};
 use sim::protocol::ActorCounts;
 use sim::trace::Trace;
 use sim::{ActorId, Parameters};
@@ -14,11 +13,10 @@ use sim::{ActorId, Parameters};
 /// Returns warnings about settings that contradict or override each other, at the start of the run or after one of its `set`
 /// commands.
 pub fn setting_warnings(run: &Run) -> Vec<String> {
-    let names = run.lab().names();
     let of = |parameters: &Parameters| {
         let own = run.lab().setting_warnings(parameters);
         // A lab's own note on a range says more than the general one.
-        let mut notes = min_above_max_warnings(names, parameters);
+        let mut notes = min_above_max_warnings(parameters);
         notes.retain(|(ids, _)| !own.iter().any(|note| ids.iter().all(|id| note.contains(id))));
         notes.into_iter().map(|(_, note)| note).chain(own).collect::<Vec<_>>()
     };
@@ -39,7 +37,7 @@ pub fn setting_warnings(run: &Run) -> Vec<String> {
 
 /// Finds each pair of settings `X_min` and `X_max` whose minimum is above its maximum. For each pair, returns the two names as
 /// users type them, and a warning.
-fn min_above_max_warnings(names: DisplayNames, parameters: &Parameters) -> Vec<([&'static str; 2], String)> {
+fn min_above_max_warnings(parameters: &Parameters) -> Vec<([&'static str; 2], String)> {
     let inverted = |low: &'static sim::Parameter| {
         let (_, high) = parameters.find(&format!("{}_max", low.id.strip_suffix("_min")?)).ok()?;
         let (from, to) = (parameters.get(low.id)?, parameters.get(high.id)?);
@@ -49,7 +47,7 @@ fn min_above_max_warnings(names: DisplayNames, parameters: &Parameters) -> Vec<(
             _ => false,
         };
         let (from, to) = (low.format_value(from), high.format_value(to));
-        let [low, high] = [low.id, high.id].map(|id| names.alias_or_id(NameKind::Setting, id));
+        let [low, high] = [low.id, high.id];
         let note = format!("{low}={from} is greater than {high}={to}, so the run always uses {from}.");
         is_inverted.then_some(([low, high], note))
     };
@@ -99,15 +97,13 @@ pub fn command_warning(run: &Run, command: &Command, trace: Option<&Trace>) -> O
         | Command::Tamper { which, .. } => {
             let (kind, trace) = (which.kind.as_deref()?, trace?);
             let sent = &trace.timeline.kinds;
-            let names = run.lab().names();
-            let shown = |kind| names.alias_or_id(NameKind::Message, kind);
             let others = if sent.is_empty() {
                 String::new()
             } else {
                 format!(
                     " The types sent so far are {}.",
                     sim::kit::join_as_prose_list(
-                        sent.iter().map(|kind| shown(received_type(kind, &run.parameters)))
+                        sent.iter().map(|kind| received_type(kind, &run.parameters))
                     )
                 )
             };
@@ -118,7 +114,7 @@ pub fn command_warning(run: &Run, command: &Command, trace: Option<&Trace>) -> O
                 && (kind == "error"
                     || kind.strip_suffix("_ok").is_some_and(|request| sent.contains(&request)));
             (!is_sent && !is_response)
-                .then(|| format!("No message of type “{}” has been sent in this run.{others}", shown(kind)))
+                .then(|| format!("No message of type “{kind}” has been sent in this run.{others}"))
         }
         Command::LabCommand { words, .. } => {
             unknown_actor_warning(words, run.lab().population(&run.parameters))
@@ -144,7 +140,7 @@ pub fn warnings_for_finished_run(run: &Run, trace: &Trace) -> Vec<String> {
         Some(format!(
             "{} {}: {}",
             timed.at,
-            run.lab().names().format_with_aliases(&timed.command),
+            timed.command,
             command_warning(run, &timed.command, Some(trace))?
         ))
     });

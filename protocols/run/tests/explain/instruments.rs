@@ -25,7 +25,7 @@ fn played(lab: &str, seed: u64, millis: u64, commands: &[&str]) -> Playback {
 fn troubled() -> Playback {
     let commands = [
         "800ms crash n1",
-        "1200ms cut n2 | n3 n4",
+        "1200ms partition n2 | n3 n4",
         "1600ms heal",
         "1700ms pause n4 for 200ms",
         "1900ms crash n1",

@@ -305,7 +305,8 @@ fn a_program_is_explained_by_its_own_lines() {
     let buggy = "if r.type == \"read\" { respond(r, this.execute(r)); } else { this.submit(r); }";
     let source = read("protocols/programs/yours/tests/bugs/raft.rhai").replace("this.submit(r);", buggy);
     let line = source.lines().position(|line| line.contains(buggy)).unwrap() as u32 + 1;
-    let script = "at 10ms fire n1 own\nat 300ms cut n1 | n2 n3\nat 1.5s write c2 0 7\nat 2s read c1 0";
+    let script =
+        "at 10ms fire n1 timer\nat 300ms partition n1 | n2 n3\nat 1.5s write c2 0 7\nat 2s read c1 0";
     let mut run =
         parse(&format!("potholes 1\nlab yours\nset workload=lin-kv\nset load=off\nfor 3s\n{script}\n"));
     run.parameters.set_code(Some(ProgramSource::new(&source)));

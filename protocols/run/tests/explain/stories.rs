@@ -17,7 +17,7 @@ pub(crate) fn read(path: &str) -> String {
 }
 
 pub(crate) fn parse(text: &str) -> Run {
-    Run::parse(&text[text.find("potholes 1").unwrap()..], catalog::labs()).unwrap().run
+    Run::parse(&text[text.find("potholes ").unwrap()..], catalog::labs()).unwrap().run
 }
 
 fn gallery(name: &str) -> Run {
@@ -278,9 +278,12 @@ fn a_false_story_is_caught() {
             .collect();
         check_conditions(&story, false).unwrap_err()
     };
-    assert!(with_run(&|run| run.replace("at 1.5s cut", "at 1.9s cut"), "").contains("do not reproduce"));
     assert!(
-        with_run(&|run| run.replace("at 1.5s cut", "at 1s get c2 list\nat 1.5s cut"), "get")
+        with_run(&|run| run.replace("at 1.5s partition", "at 1.9s partition"), "")
+            .contains("do not reproduce")
+    );
+    assert!(
+        with_run(&|run| run.replace("at 1.5s partition", "at 1s get c2 list\nat 1.5s partition"), "get")
             .contains("not necessary")
     );
 }
@@ -289,7 +292,7 @@ fn a_false_story_is_caught() {
 fn one_of_two_redundant_faults_is_necessary() {
     let mut run = gallery("kafka-sent-twice");
     let drop = run.commands[0].clone();
-    let cut = sim::command::parse_timed_command("990ms cut n1→c1 for 200ms").unwrap();
+    let cut = sim::command::parse_timed_command("990ms partition n1→c1 for 200ms").unwrap();
     run.commands.insert(1, cut.clone());
     let commands = tell(&run).conditions.unwrap().commands;
     assert_eq!([drop, cut].iter().filter(|it| commands.contains(&it.to_string())).count(), 1, "{commands:?}");
@@ -403,7 +406,7 @@ fn a_message_that_overtakes_another_is_pointed_out() {
 fn a_fix_keeps_the_mode_that_its_pothole_implied() {
     let story = story_of(
         "dynamo",
-        "set load=off; set fallbacks_count=on; seed 18; for 1.177s; at 200ms cut n1 n4; at 788.740628ms put \
+        "set load=off; set fallbacks_count=on; seed 18; for 1.177s; at 200ms partition n1 n4; at 788.740628ms put \
          c3 list=eggs; at 1s get c1 list",
     );
     assert!(story.fix.as_ref().unwrap().keep.as_deref() == Some("quorum=strict"), "{story:#?}");
@@ -414,7 +417,7 @@ fn a_compare_and_set_that_ran_twice_is_not_called_a_read_of_an_unwritten_value()
     let story = story_of(
         "raft",
         "set load=off; set no_sessions=on; seed 5; for 1.905s; at 200ms put c2 list=kale; at 600ms cas c2 \
-         list kale mint; at 600ms cut n1 n3 n4 n5 → n2 for 5.163s",
+         list kale mint; at 600ms partition n1 n3 n4 n5 → n2 for 5.163s",
     );
     assert!(story.headline.contains("only that request itself could have written mint"), "{story:#?}");
 }
@@ -494,8 +497,8 @@ fn chaotic(lab: &str, seed: u64, pothole: &str) -> Story {
 #[test]
 fn a_story_says_when_its_guarantee_also_fails_without_faults() {
     let says_so = |story: Story| story.conditions.unwrap().sentence.contains("no faults at all");
-    assert!(says_so(chaotic("regions", 79106, "keys_in_global_map=on")));
-    assert!(!says_so(chaotic("saga", 14293, "outbox_apart=on")));
+    assert!(says_so(chaotic("regions", 79106, "keys_in_global_metadata=on")));
+    assert!(!says_so(chaotic("saga", 14293, "dual_write=on")));
 }
 
 #[testkit::needs(deep)]
@@ -529,7 +532,7 @@ fn what_becomes_of_the_transaction_that_a_bug_strikes_is_told() {
 
 #[test]
 fn a_bug_that_strikes_long_before_the_harm_is_told_with_the_faults_around_it() {
-    let story = chaotic("saga", 64273, "outbox_apart=on");
+    let story = chaotic("saga", 64273, "dual_write=on");
     let strike = &story.steps[story.mechanism.as_ref().unwrap().step.unwrap() - 1];
     assert!(story.headline.starts_with("Order 6") && strike.text.contains("order 6"), "{story:#?}");
     assert!(
@@ -547,7 +550,7 @@ fn the_decision_that_does_the_damage_is_blamed_and_not_the_send_before_it() {
 
 #[test]
 fn a_skipped_record_is_blamed_on_the_consumer_that_committed_it() {
-    let story = chaotic("log", 28832, "commit_before_work=on");
+    let story = chaotic("log", 28832, "commit_before_processing=on");
     let strike = &story.steps[story.mechanism.as_ref().unwrap().step.unwrap() - 1];
     assert!(story.headline.starts_with("Offset 0") && strike.text.contains("at offset 0"), "{story:#?}");
 }
@@ -564,7 +567,7 @@ fn a_lost_write_is_blamed_on_a_strike_that_concerns_it() {
 
 #[test]
 fn a_fault_that_is_healed_early_is_not_told_as_if_it_lasted() {
-    let story = story_of("jobs", "set key_per_try=on; seed 50662; chaos high; for 15s");
+    let story = story_of("jobs", "set key_per_attempt=on; seed 50662; chaos high; for 15s");
     assert!(says(&story, "paid for twice") && !says(&story, "for 5.979 s."), "{story:#?}");
 }
 

@@ -19,8 +19,8 @@ use sim::{RunPosition, Time};
 
 const TEXTS: &[&str] = &[
     "potholes 1\nlab raft 1\nset nodes=3\nset ack_before_majority=on\nseed 7\nchaos none\nfor 30s\n\
-     at 1.5s cut n1 | n2 n3\noff at 2s+3 crash @leader keep 2 torn\nat 3s put c1 list=milk\ndigest 1a2b3c4d\nshown 2.69s+4\n",
-    "potholes 1\nlab raft 1\nset nodes=9\nset clients=12\nset think=1ms\nset latency_min=0s\nset work=0s\nchaos high\nfor 10h\n",
+     at 1.5s partition n1 | n2 n3\noff at 2s+3 crash @leader keep 2 torn\nat 3s put c1 list=milk\ndigest 1a2b3c4d\nshown 2.69s+4\n",
+    "potholes 1\nlab raft 1\nset nodes=9\nset clients=12\nset think_time=1ms\nset latency_min=0s\nset processing_time=0s\nchaos high\nfor 10h\n",
     "\u{feff}# a comment\n\npotholes 1\r\nlab raft 99\r\nat 1s add n6\r\nat 1s link all loss 10%\r\n",
 ];
 
@@ -94,7 +94,7 @@ fn fuzz_requests() {
                 assert!(wrong.to_string().len() < 1_500, "{wrong}");
                 let told: serde_json::Value =
                     serde_json::from_str(&run_json_request(text, catalog::LABS)).unwrap();
-                assert!(told["schema"] == 1 && told["error"].is_string());
+                assert!(told["schema"] == 2 && told["error"].is_string());
             }
         }
     });
@@ -135,7 +135,8 @@ fn oversized_requests_get_short_errors() {
 fn busy(more: &str) -> String {
     let quick =
         ["latency_min", "latency_max", "sync_min", "sync_max", "work"].map(|id| format!("set {id}=0s\n"));
-    let sets = format!("set nodes=9\nset clients=12\nset think=1ms\nset heartbeat=2ms\n{}", quick.concat());
+    let sets =
+        format!("set nodes=9\nset clients=12\nset think_time=1ms\nset heartbeat=2ms\n{}", quick.concat());
     format!("potholes 1\nlab raft 1\n{sets}{more}")
 }
 
@@ -145,14 +146,14 @@ fn hostile() -> Vec<String> {
         (1..=9).map(|n| format!("n{n}")).chain((1..=12).map(|n| format!("c{n}"))).collect();
     let side = |n: usize| format!("{} {}", actors[n % 21], actors[(n * 8 + n / 21) % 21]);
     let cut = |line: usize| (0..64).map(|n| side(n + 64 * line)).collect::<Vec<_>>().join("|");
-    let cuts: String = (0..300).map(|line| format!("at 10ms cut {}\n", cut(line))).collect();
+    let cuts: String = (0..300).map(|line| format!("at 10ms partition {}\n", cut(line))).collect();
     let heals: String = (0..500).map(|n| format!("at 11ms heal n{}\n", n % 9 + 1)).collect();
     vec![
         busy("for 10h\nshown 10h\n"),
         busy("for 10h\nchaos high\nshown 10h+4294967295\n"),
-        busy("set spares=4\nset churn=1ns\nfor 10h\nshown 1s\n"),
+        busy("set spares=4\nset membership_churn=1ns\nfor 10h\nshown 1s\n"),
         busy(
-            "set give_up=10ms\nset timeout=5ms\nfor 10h\nat 0s+4294967295 cut n1|n2|n3|n4|n5|n6|n7|n8|n9\nshown 10h\n",
+            "set client_deadline=10ms\nset timeout=5ms\nfor 10h\nat 0s+4294967295 partition n1|n2|n3|n4|n5|n6|n7|n8|n9\nshown 10h\n",
         ),
         busy(&format!(
             "for 10h\nshown 10h\nat 1s link all delay 1000h\n{}",
@@ -250,7 +251,7 @@ fn commands_are_rejected_once_the_link_would_be_too_long() {
 
 #[test]
 fn a_run_that_would_be_written_too_long_is_refused() {
-    let line = format!("at 1s cut {}\n", vec!["n1"; 64].join("|"));
+    let line = format!("at 1s partition {}\n", vec!["n1"; 64].join("|"));
     let text = format!("potholes 1\nlab raft 1\n{}", line.repeat((MAX_RUN_TEXT_BYTES - 100) / line.len()));
     let wrong = Run::parse(&text, catalog::LABS).unwrap_err();
     assert!(wrong.to_string().contains("limited to 512 kB"), "{wrong}");
@@ -259,7 +260,7 @@ fn a_run_that_would_be_written_too_long_is_refused() {
 #[test]
 fn the_longest_command_round_trips() {
     let names = |from: u32| (from..from + 480).map(|n| format!("n{n}")).collect::<Vec<_>>().join(" ");
-    let text = format!("cut {}|{}", names(10_000), names(20_000));
+    let text = format!("partition {}|{}", names(10_000), names(20_000));
     let command = parse_command(&text).unwrap();
     assert!(command.to_string().len() + 64 < MAX_LINE_BYTES);
     assert!(run::format::text_format::parse_timed_command(&format!("1s+4294967295 {command}")).is_ok());

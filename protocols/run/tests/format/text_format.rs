@@ -14,8 +14,8 @@ use sim::{RunPosition, Time};
 
 const COMMANDS: &[&str] = &[
     "crash n1 keep 2 torn",
-    "cut n1 | n2 n3 for 3s",
-    "cut n1→n3",
+    "partition n1 | n2 n3 for 3s",
+    "partition n1→n3",
     "drop n1→n3 copy #2",
     "set ack_early=on",
     "put c1 -5",
@@ -146,12 +146,12 @@ fn errors_say_where_and_why() {
     let wrong = |text: &str| Run::parse(text, &[&support::LAB]).unwrap_err().to_string();
     let head = "potholes 1\nlab notebook 3\n";
     let cases = [
-        (String::new(), "line 1: a run file must start with “potholes 1”, but this file is empty"),
+        (String::new(), "line 1: a run file must start with “potholes 2”, but this file is empty"),
         (
             "hello".into(),
-            "line 1: a run file must start with “potholes 1”, but this file starts with “hello”",
+            "line 1: a run file must start with “potholes 2”, but this file starts with “hello”",
         ),
-        ("potholes 2\n".into(), "line 1: this file uses format 2"),
+        ("potholes 3\n".into(), "line 1: this file uses format 3"),
         ("potholes 1\nseed 7".into(), "line 2: the file does not name a lab"),
         ("potholes 1\nlab nobody 1".into(), "line 2: unknown lab “nobody”; the labs are notebook"),
         (format!("{head}set nodes=99"), "line 3: “99” is not a valid value for nodes (allowed: 1 to 9)"),

@@ -38,7 +38,7 @@ fn mark(target: Target) -> Mark {
 /// c1's write is held in the network until c2 has written.
 fn late_write() -> Playback {
     let commands = ["50ms put c1 tue=Raj", "140ms hold c1->n1", "150ms put c2 wed=Tom", "2.6s release"];
-    playback("lock", "load=off latency_min=20ms latency_max=20ms no_numbers=on", &commands, 3_000)
+    playback("lock", "load=off latency_min=20ms latency_max=20ms no_fencing=on", &commands, 3_000)
 }
 
 fn assert_matches_trace(diagram: &MessageDiagram, playback: &Playback, context: &str) {
@@ -248,7 +248,8 @@ fn a_snapshot_has_a_cut_and_a_bar_for_each_recording() {
 
 #[test]
 fn a_field_that_is_no_subject_can_colour_the_arrows() {
-    let commands = ["200ms lie n1 equivocate", "200ms put c1 order=attack", "200ms put c2 order=retreat"];
+    let commands =
+        ["200ms byzantine n1 equivocate", "200ms put c1 order=attack", "200ms put c2 order=retreat"];
     let playback = playback("pbft", "three_f=on load=off clients=2", &commands, 500);
     let spec = DiagramSpec {
         only: vec!["pre-prepare".into()],

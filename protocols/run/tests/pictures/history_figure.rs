@@ -6,7 +6,7 @@ use sim::whiteboard::{Diagram, ItemStyle, Panel};
 
 use crate::pictures::marked_failures::played;
 
-const STORE: &str = "load=off; nodes=3; latency_min=20ms; latency_max=20ms; compare=600s";
+const STORE: &str = "load=off; nodes=3; latency_min=20ms; latency_max=20ms; anti_entropy_interval=600s";
 /// n3 misses the second write.
 const MENU: &str =
     "r=1; w=1; 50ms put c1 list=soup to n1; 300ms partition n3 | n1 n2; 310ms put c1 list=stew to n1";

@@ -37,7 +37,7 @@ fn assert_marked(lab: &str, millis: u64, pothole: &str, parts: &str, expected: &
 
 #[test]
 fn swim_shows_a_member_that_blames_others_for_its_pause() {
-    assert_marked("swim", 8_000, "judge_after_pause", "load=off; 1s pause n3 for 5s", "declares 7 dead");
+    assert_marked("swim", 8_000, "suspect_after_pause", "load=off; 1s pause n3 for 5s", "declares 7 dead");
 }
 
 #[test]
@@ -48,20 +48,20 @@ fn sharding_shows_needless_moves_and_two_owners() {
 
 #[test]
 fn index_shows_a_retry_storm_and_simultaneous_restarts() {
-    let partition = "1s cut n2 n3 n4 | n5 n6 n7 n8 n9 n10 n11 n12 n13; 6s heal";
+    let partition = "1s partition n2 n3 n4 | n5 n6 n7 n8 n9 n10 n11 n12 n13; 6s heal";
     assert_marked("index", 17_000, "no_backoff", partition, "135 lookups per second");
-    assert_marked("index", 4_000, "all_at_once", "3s refresh n1", "n2, n3 and n4 together");
+    assert_marked("index", 4_000, "restart_all_at_once", "3s planned-restart n1", "n2, n3 and n4 together");
 }
 
 #[test]
 fn documents_shows_a_lost_edit() {
-    let edits = "nodes=2; load=off; 1s cut n1 | n2; 2s add c2 tea; 2.5s add c1 rice; 4s mend";
+    let edits = "nodes=2; load=off; 1s partition n1 | n2; 2s add c2 tea; 2.5s add c1 rice; 4s reconnect";
     assert_marked("documents", 6_000, "newest_file_wins", edits, "tea (lost)");
 }
 
 #[test]
 fn a_click_edits_the_document_on_that_device() {
-    let items = items("documents", 2_000, "load=off; 1s cut n2 | n1 n3; 1.5s add c2 tea");
+    let items = items("documents", 2_000, "load=off; 1s partition n2 | n1 n3; 1.5s add c2 tea");
     let clicks = |text: &str| -> Vec<&ClickAction> {
         items.iter().filter(|item| item.text == text).map(|item| &item.click_action).collect()
     };
@@ -71,22 +71,23 @@ fn a_click_edits_the_document_on_that_device() {
 
 #[test]
 fn derived_shows_a_stale_read_and_a_leak() {
-    let stale = "customers=1; load=off; 500ms put c1 menu=milk; 1.5s cut n1 | n3; 2s put c1 menu=tea; 5s find c2 menu";
+    let stale = "tenants=1; load=off; 500ms put c1 menu=milk; 1.5s partition n1 | n3; 2s put c1 menu=tea; 5s find c2 menu";
     assert_marked("derived", 6_000, "silence_is_fresh", stale, "milk (stale)");
     let leak = "load=off; 500ms put c1 menu=milk; 600ms put c2 menu=tea; 1.5s ask c1 menu; 2.5s ask c2 menu";
-    assert_marked("derived", 4_000, "no_customer", leak, "“milk” from cafe/menu");
+    assert_marked("derived", 4_000, "shared_answer_cache", leak, "“milk” from cafe/menu");
 }
 
 #[test]
 fn each_partition_is_one_bar_in_the_lanes_of_the_nodes_that_it_separates() {
-    let items = items("documents", 4_900, "load=off; 700ms cut n1 | n2 for 1s; 3.2s cut n1 | n2 n3");
+    let items =
+        items("documents", 4_900, "load=off; 700ms partition n1 | n2 for 1s; 3.2s partition n1 | n2 n3");
     let bars = items.iter().filter_map(|item| item.text.strip_prefix("partitioned from "));
     assert_eq!(bars.collect::<Vec<_>>(), ["n2", "n2 and n3", "n1", "n1", "n1"]);
 }
 
 #[test]
 fn a_second_partition_starts_a_new_bar() {
-    let items = items("documents", 4_900, "load=off; 700ms cut n1 | n2; 3s cut n1 | n3");
+    let items = items("documents", 4_900, "load=off; 700ms partition n1 | n2; 3s partition n1 | n3");
     let bars = items.iter().filter_map(|item| item.text.strip_prefix("partitioned from "));
     assert_eq!(bars.collect::<Vec<_>>(), ["n2", "n2 and n3", "n1", "n1"]);
 }
@@ -94,7 +95,7 @@ fn a_second_partition_starts_a_new_bar() {
 #[test]
 fn an_arrow_starts_when_its_message_is_sent() {
     let handoff = "servers=2; spares=0; shards=2; keys=2; 2s leave n2";
-    for (lab, parts) in [("sharding", handoff), ("derived", "customers=1; 1s get c1 menu")] {
+    for (lab, parts) in [("sharding", handoff), ("derived", "tenants=1; 1s get c1 menu")] {
         let playback = played(lab, 3_000, &format!("load=off; latency_min=50ms; latency_max=50ms; {parts}"));
         let picture = playback.overview_diagrams().unwrap();
         let Diagram::Lanes(lanes) = &picture.panels[1].diagram else { panic!("{lab} has no timeline") };
@@ -105,7 +106,7 @@ fn an_arrow_starts_when_its_message_is_sent() {
 #[test]
 fn pbft_marks_each_replica_whose_new_view_drops_a_request() {
     let parts = "load=off; unchecked_new_view=on; latency_min=20ms; latency_max=20ms; 1s put c1 list=tea; \
-                 2s lie n2 rewrite; 2s crash n1";
+                 2s byzantine n2 rewrite; 2s crash n1";
     let marked = |millis: u64, text: &str| {
         let items = items("pbft", 5_000, &format!("{parts}; {millis}ms get c1 list"));
         items.iter().filter(|it| it.text == text).count()

@@ -11,7 +11,7 @@ use crate::pictures::marked_failures::played;
 const TWO_PROPOSERS: &str = "load=off; latency_min=20ms; latency_max=20ms; heartbeat=60s; \
     50ms cas c1 list nothing bike to n1; 50ms cas c2 list nothing book to n5";
 /// c1's write is held back until c2 has taken over the lock and written.
-const LATE_WRITE: &str = "load=off; latency_min=20ms; latency_max=20ms; no_numbers=on; \
+const LATE_WRITE: &str = "load=off; latency_min=20ms; latency_max=20ms; no_fencing=on; \
     50ms put c1 tue=Raj; 145ms hold c1->n1; 150ms put c2 wed=Tom; 3s release";
 
 fn spec(id: &str, subjects: &[(&str, &str)]) -> PanelSpec {
@@ -148,7 +148,7 @@ fn a_snapshot_shows_its_markers_and_a_wrong_total() {
     assert!(has_item(&correct.panel(&spec("recorded", &[])).unwrap(), "channels 20"));
 
     let sum =
-        played("snapshot", 300, &format!("just_ask=on; {script}")).panel(&spec("recorded", &[])).unwrap();
+        played("snapshot", 300, &format!("no_markers=on; {script}")).panel(&spec("recorded", &[])).unwrap();
     assert!(sum.items().iter().any(|item| item.text == "280" && item.style == ItemStyle::Violation));
 }
 

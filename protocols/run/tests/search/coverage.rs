@@ -128,7 +128,7 @@ fn a_search_reaches_recovery_but_not_dead_code_with_or_without_workers() {
 fn only_faults_that_take_effect_are_listed() {
     for (command, expected) in [
         ("1s crash n1", "crash"),
-        ("1s cut n1", "partition"),
+        ("1s partition n1", "partition"),
         ("1s pause n1", "pause"),
         ("1s clock n1 step +1s", "clock-step"),
         ("1s disk n1 wipe", "wiped-disk"),

@@ -109,7 +109,7 @@ fn a_hunt_is_the_same_each_time_whoever_does_which_part() {
 fn what_cannot_be_broken_by_name_is_told() {
     let error = SearchGoal::parse(&notebook(false), "serializable").unwrap_err().to_string();
     assert!(error.contains("“notebook” has no guarantee called “serializable”. Choose one of"), "{error}");
-    assert!(error.contains("linearizable") && error.contains("what-was-acknowledged-is-kept"), "{error}");
+    assert!(error.contains("linearizable") && error.contains("what was acknowledged is kept"), "{error}");
 }
 
 #[testkit::needs(deep)]

@@ -71,7 +71,7 @@ fn scripted<'a>(mut run: Run, length: Span, script: impl Iterator<Item = &'a str
     run.parameters.assign("load=off").unwrap();
     run.end = Time::ZERO + length;
     run.commands = script.map(|line| parse_timed_command(line).unwrap()).collect();
-    run.resolve_command_aliases();
+    run.update_command_names();
     run
 }
 

@@ -43,7 +43,7 @@ fn each_operator_command_is_reported_unless_it_completes() {
 
 #[test]
 fn a_failure_is_undone_by_rewinding_and_by_branching() {
-    let mut playback = Playback::new(scripted("raft nodes=1 spares=1", "1s cut n2; 2s add n2", 9_000));
+    let mut playback = Playback::new(scripted("raft nodes=1 spares=1", "1s partition n2; 2s add n2", 9_000));
     let status_at = |playback: &mut Playback, millis| {
         playback.seek(RunPosition::end_of(Time::millis(millis)));
         while playback.advance_seek_and_checks(1_000_000) != PlaybackProgress::Done {}

@@ -32,7 +32,7 @@ fn concurrent_siblings_are_linearizable() {
 fn a_read_that_misses_an_acknowledged_write_is_a_violation() {
     let stale = [
         "0.5s put c1 list=corn",
-        "1s cut n1 n2 | n3 n4 n5",
+        "1s partition n1 n2 | n3 n4 n5",
         "1.5s put c1 list=figs to n1",
         "3s get c2 list to n5",
     ];

@@ -30,7 +30,7 @@ fn promise<'a>(playback: &'a Playback, name: &str) -> &'a GuaranteeStatus {
 #[test]
 fn liveness_is_not_guaranteed_for_a_request_that_is_pinned_to_a_follower() {
     let mut run = raft(10_000, &["10ms fire n1 election", "1s put c1 x=1", "2s put c1 x=2 to n2"]);
-    for setting in ["nodes=3", "load=off", "give_up=10s"] {
+    for setting in ["nodes=3", "load=off", "client_deadline=10s"] {
         run.parameters.assign(setting).unwrap();
     }
     let reason = "Not guaranteed for a request that is pinned to n2, because c1 cannot try another node.";
@@ -40,7 +40,7 @@ fn liveness_is_not_guaranteed_for_a_request_that_is_pinned_to_a_follower() {
 
 fn quiet_raft(end: u64, settings: &[&str], commands: &[&str]) -> Run {
     let mut run = raft(end, &[&["10ms fire n1 election"], commands].concat());
-    for setting in [&["nodes=3", "load=off", "give_up=10s"], settings].concat() {
+    for setting in [&["nodes=3", "load=off", "client_deadline=10s"], settings].concat() {
         run.parameters.assign(setting).unwrap();
     }
     run
@@ -171,7 +171,7 @@ fn latency_is_reported_with_the_number_of_unanswered_requests() {
 /// The client's last request is lost just before the partition heals, and the client gives up before its next retry.
 #[test]
 fn a_client_that_gave_up_does_not_violate_liveness() {
-    let mut run = raft(12_000, &["1s cut c1 | n1 n2 n3 n4 n5", "2s get c1 list", "4.8s heal"]);
+    let mut run = raft(12_000, &["1s partition c1 | n1 n2 n3 n4 n5", "2s get c1 list", "4.8s heal"]);
     run.parameters.assign("load=off").unwrap();
     assert_eq!(promise(&at(&run, 11_900), "progress").holds, Some(true));
 }
@@ -212,12 +212,12 @@ fn reason_not_offered(setup: &str, guarantee: &str) -> String {
 
 #[test]
 fn only_the_settings_that_matter_are_blamed() {
-    let fresh = "a read covers all acknowledged before it";
+    let fresh = "fresh-reads";
     let wide = "dynamo n=5 r=3 w=3 conflicts=cassandra";
     let strict = format!("{wide} quorum=strict");
     assert_eq!(reason_not_offered(&strict, fresh), "Not guaranteed with conflicts=cassandra.");
     assert_eq!(reason_not_offered("dynamo", fresh), "Not guaranteed with quorum=sloppy (use quorum=strict).");
-    let delayed = reason_not_offered("training", "as with delayed gradients");
+    let delayed = reason_not_offered("training", "delayed-gradient-equivalence");
     assert!(delayed.ends_with("staleness=1)."), "{delayed}");
     let both = reason_not_offered(wide, fresh);
     assert!(

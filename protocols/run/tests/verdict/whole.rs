@@ -34,7 +34,7 @@ fn a_sweep_of_a_sound_lab_finds_nothing_and_is_deterministic() {
     assert_eq!(summary.exit_code(), 0);
     assert_eq!(summary.unreached_coverage_goals(), [] as [&str; 0]);
     let json = summary.to_json(7);
-    assert_eq!(json["schema"], 1);
+    assert_eq!(json["schema"], 2);
     assert_eq!(json["summary"]["seeds"], seeds);
     assert!(json["summary"]["measures"]["answers"]["p50"].as_f64().unwrap() > 10.0);
     assert!(json["summary"]["measures"]["nothing"].is_null());
@@ -105,7 +105,7 @@ fn the_json_report_has_a_stable_shape() {
     let mut run = short();
     run.seed = 5;
     let json: serde_json::Value = serde_json::to_value(execute_run(&run)).unwrap();
-    assert_eq!((&json["schema"], &json["lab"], &json["seed"]), (&1.into(), &"notebook".into(), &5.into()));
+    assert_eq!((&json["schema"], &json["lab"], &json["seed"]), (&2.into(), &"notebook".into(), &5.into()));
     assert_eq!(json["virtual_ns"], 3_000_000_000u64);
     assert_eq!(json["trace_hash"].as_str().unwrap().len(), 16);
     assert!(json["operations"]["ok"].as_u64().unwrap() > 10);
@@ -136,7 +136,7 @@ fn invalid_requests_get_json_errors() {
         r#"{"lab":"raft","chaos":"total"}"#,
     ] {
         let json: serde_json::Value = serde_json::from_str(&run_json_request(wrong, catalog::LABS)).unwrap();
-        assert_eq!(json["schema"], 1);
+        assert_eq!(json["schema"], 2);
         assert!(json["error"].is_string(), "{wrong} gives {json}");
     }
 }

@@ -23,7 +23,7 @@ fn unboxed_type(ty: &Type) -> &Type {
 fn generate_event_handler_prologue(input: &DeriveInput) -> syn::Result<Vec<TokenStream>> {
     let Some(attribute) = find_attribute(&input.attrs, "nodes") else { return Ok(Vec::new()) };
     let code = |step: &Ident| match &*step.to_string() {
-        "work" => Ok(quote!(context.simulate_processing_time(context.settings().work);)),
+        "work" => Ok(quote!(context.simulate_processing_time(context.settings().processing_time);)),
         "stop_on_disk_failure" => Ok(quote! {
             if let ::sim::Event::DiskFailed { full } = event {
                 return ::sim::kit::abort_on_disk_failure(full, context);

@@ -2,19 +2,19 @@
 //! them.
 //!
 //! A coverage goal that a single fact reaches can give that fact as its last argument:
-//! `#[sometimes("a client gives up", when = Fact::GaveUp { .. })]`.
+//! `#[sometimes(when = Fact::GaveUp { .. })]`.
 //! The monitor then calls the generated `report_coverage` for every fact.
 
-use crate::syntax_helpers::{attribute_tokens, enum_variants, find_attribute, required_doc};
+use crate::syntax_helpers::{attribute_tokens, enum_variants, find_attribute, required_doc, to_kebab_case};
 use proc_macro2::TokenStream;
 use quote::quote;
 use syn::parse::{Parse, ParseStream, Parser};
 use syn::{DeriveInput, Ident, LitStr, Token};
 
-/// The parsed arguments of an `#[always(..)]` or `#[sometimes(..)]` attribute on an invariant: its name, followed by options such
-/// as `after_healing` (check only after all faults have healed).
+/// The parsed arguments of an `#[always(..)]` or `#[sometimes(..)]` attribute on an invariant: an optional ID, followed by options
+/// such as `after_healing` (check only after all faults have healed).
 struct InvariantArgs {
-    name: LitStr,
+    name: Option<LitStr>,
     checked_only_after_faults_heal: bool,
     requires_guarantee_claim: bool,
     /// The pattern after `when =` in a `#[sometimes(..)]` attribute. The coverage goal counts as reached when an actor reports a
@@ -30,7 +30,10 @@ impl Parse for InvariantArgs {
             requires_guarantee_claim: false,
             goal_fact_pattern: None,
         };
-        while input.parse::<Option<Token![,]>>()?.is_some() && !input.is_empty() {
+        while !input.is_empty() {
+            if input.parse::<Option<Token![,]>>()?.is_some() {
+                continue;
+            }
             let word: Ident = input.parse()?;
             match &*word.to_string() {
                 "after_healing" => args.checked_only_after_faults_heal = true,
@@ -58,8 +61,7 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
                 (Some(always), None) => (quote!(Always), always),
                 (None, Some(sometimes)) => (quote!(Sometimes), sometimes),
                 _ => {
-                    let wrong =
-                        "add #[always(\"id\")] for a guarantee, or #[sometimes(\"id\")] for a coverage goal";
+                    let wrong = "add #[always] for a guarantee, or #[sometimes] for a coverage goal";
                     return Err(syn::Error::new(variant.ident.span(), wrong));
                 }
             };
@@ -70,6 +72,7 @@ pub fn derive_invariants(input: &DeriveInput) -> syn::Result<TokenStream> {
             goal_fact_pattern,
         } = InvariantArgs::parse.parse2(attribute_tokens(attribute))?;
         let (doc, ident) = (required_doc(&variant.attrs, &variant.ident)?, &variant.ident);
+        let name = name.unwrap_or_else(|| LitStr::new(&to_kebab_case(ident), ident.span()));
         all.push(quote! {
             ::sim::lab::Invariant { name: #name, mode: ::sim::lab::InvariantMode::#mode, doc: #doc }
         });

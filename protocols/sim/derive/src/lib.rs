@@ -44,8 +44,12 @@ fn expand_derive(
 /// | `#[potholes]` | a struct that derives `Potholes` |
 /// | `#[derived]` | not a setting; `read` gives the field its `Default` value |
 /// | `#[live]` | the setting can change during a run |
+/// | `#[unclamped]` | on `x_max`: it may be below `x_min`, to which it is otherwise raised |
 /// | `#[once(&[(2, ParameterValue::Count(0))])]` | the default was 0 before revision 2 of the lab |
-#[proc_macro_derive(Settings, attributes(common, count, span, switch, choice, live, once, derived, potholes))]
+#[proc_macro_derive(
+    Settings,
+    attributes(common, count, span, switch, choice, live, once, unclamped, derived, potholes)
+)]
 pub fn settings(input: TokenStream) -> TokenStream {
     expand_derive(input, settings::derive_settings)
 }
@@ -112,11 +116,12 @@ pub fn timer(input: TokenStream) -> TokenStream {
 ///
 /// | attribute on a variant | meaning |
 /// |-|-|
-/// | `#[always("id")]` | a guarantee, whose violations the lab's monitor reports |
-/// | `#[always("id", after_healing)]` | a guarantee that must hold only after all faults have healed |
-/// | `#[always("id", only_claimed)]` | a guarantee that is checked only if the lab claims it |
-/// | `#[sometimes("id")]` | a coverage goal: a situation that some run of a sweep should reach |
-/// | `#[sometimes("id", when = Fact::GaveUp { .. })]` | a goal that this fact reaches, if the monitor passes it to `report_coverage` |
+/// | `#[always]` | a guarantee, whose violations the lab's monitor reports |
+/// | `#[always("id")]` | the same, with an ID other than the variant's name in kebab case |
+/// | `#[always(after_healing)]` | a guarantee that must hold only after all faults have healed |
+/// | `#[always(only_claimed)]` | a guarantee that is checked only if the lab claims it |
+/// | `#[sometimes]` | a coverage goal: a situation that some run of a sweep should reach |
+/// | `#[sometimes(when = Fact::GaveUp { .. })]` | a goal that this fact reaches, if the monitor passes it to `report_coverage` |
 #[proc_macro_derive(Invariants, attributes(always, sometimes))]
 pub fn invariants(input: TokenStream) -> TokenStream {
     expand_derive(input, invariants::derive_invariants)
@@ -138,7 +143,7 @@ pub fn measures(input: TokenStream) -> TokenStream {
 ///
 /// `#[nodes(..)]` on the enum lists steps that run, in the order given, before a node (but not a client) handles an event:
 ///
-/// - `work` keeps the node busy for the duration of the `work` setting.
+/// - `work` keeps the node busy for the duration of the `processing_time` setting.
 /// - `stop_on_disk_failure` aborts the node if the event is `DiskFailed`.
 #[proc_macro_derive(Actor, attributes(nodes))]
 pub fn actor(input: TokenStream) -> TokenStream {

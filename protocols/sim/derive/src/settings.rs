@@ -143,6 +143,7 @@ fn generate_field_parameter_exprs(
     // Clamp `x_max` so that it is never below `x_min`.
     if let Some(min) = id.strip_suffix("_max").map(|stem| format!("{stem}_min"))
         && all_fields.iter().any(|(name, _)| **name == min)
+        && find_attribute(attributes, "unclamped").is_none()
     {
         read = quote!(::core::cmp::Ord::max(#read, ::sim::kit::Setting::read(parameters, #min)));
     }

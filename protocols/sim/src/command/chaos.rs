@@ -117,7 +117,7 @@ fn fault_class_sampling_parameters(class: &FaultClass) -> (u64, u64) {
         FaultClass::FullDisk => (14, 6_000),
         FaultClass::WipedDisk => (15, 12_000),
         FaultClass::Lies { .. } => (16, 3_000),
-        FaultClass::Verb(words) => (crate::trace::digest::hash_of(words), 2_000),
+        FaultClass::Verb { stream, .. } => (*stream, 2_000),
     }
 }
 
@@ -316,7 +316,7 @@ impl<'a> FaultGenerator<'a> {
             FaultClass::FullDisk => self.inject_disk_failure(at, DiskFaultOrRepair::Full),
             FaultClass::WipedDisk => self.inject_disk_wipe(at),
             FaultClass::Lies { .. } => self.inject_random_byzantine_fault(at),
-            FaultClass::Verb(words) => self.inject_lab_command(at, words),
+            FaultClass::Verb { text: words, .. } => self.inject_lab_command(at, words),
         }
     }
 

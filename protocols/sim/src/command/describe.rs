@@ -293,7 +293,7 @@ impl CommandDescriber {
         };
         let target = self.describe_selector(target);
         let sentence = self.0.fill_lab_command_template(verb, &target, arguments).unwrap_or_else(|| {
-            let text = [&[self.0.alias_or_id(NameKind::LabCommand, verb)], arguments].concat().join(" ");
+            let text = [&[verb], arguments].concat().join(" ");
             if is_request {
                 format!("{target} sends “{text}”")
             } else {
@@ -391,12 +391,12 @@ mod tests {
     #[test]
     fn commands_are_described_as_sentences() {
         for (command, sentence) in [
-            ("cut n1", "n1 is partitioned from the other nodes"),
-            ("cut n1 n2 | n3 n4 n5 for 3s", "n1 and n2 are partitioned from n3, n4 and n5 for 3 s"),
-            ("cut n1 | n2 | n3 n4", "the network splits into the groups {n1}, {n2} and {n3, n4}"),
-            ("cut n1->n3", "messages from n1 no longer reach n3"),
-            ("mend", "all partitions heal"),
-            ("mend n1 | n2 n3", "n1 is reconnected to n2 and n3"),
+            ("partition n1", "n1 is partitioned from the other nodes"),
+            ("partition n1 n2 | n3 n4 n5 for 3s", "n1 and n2 are partitioned from n3, n4 and n5 for 3 s"),
+            ("partition n1 | n2 | n3 n4", "the network splits into the groups {n1}, {n2} and {n3, n4}"),
+            ("partition n1->n3", "messages from n1 no longer reach n3"),
+            ("reconnect", "all partitions heal"),
+            ("reconnect n1 | n2 n3", "n1 is reconnected to n2 and n3"),
             ("crash n1 keep 0", "n1 crashes and loses its unsynced writes"),
             ("crash n1 keep 1", "n1 crashes and keeps only 1 unsynced write"),
             ("crash @leader torn", "the leader crashes in the middle of a write"),
@@ -420,12 +420,12 @@ mod tests {
             ("release", "all held messages are released"),
             ("fire n2 election", "n2's election timer fires early"),
             ("set ack_before_fsync=on", "“ack before fsync” is turned on"),
-            ("redraw 17", "the run continues with a new random seed (17)"),
+            ("reseed 17", "the run continues with a new random seed (17)"),
             ("heal", "all faults are healed"),
             ("put c1 list=tea to n1", "c1 sends “put list=tea” via n1"),
             ("site east n1 n2 c1", "n1, n2 and c1 are placed at a site called east"),
             ("apart east west 30ms", "the one-way latency between sites east and west is set to 30 ms"),
-            ("cut east | west for 43s", "site east is partitioned from site west for 43 s"),
+            ("partition east | west for 43s", "site east is partitioned from site west for 43 s"),
             ("crash @leader in east", "the leader at site east crashes"),
             ("put c1 list=tea to @leader", "c1 sends “put list=tea” via the leader"),
             ("put c1 list=tea to @leader in east", "c1 sends “put list=tea” via the leader at site east"),

@@ -28,9 +28,8 @@ pub use parse::{parse_command, parse_timed_command};
 pub use progress::{CommandGoal, GoalOutcome};
 pub(crate) use syntax::resolve_roles_in_args;
 pub use syntax::{
-    ActorSelector, COMMAND_ALIASES, ClockChange, Command, DiskFaultOrRepair, KERNEL_COMMAND_IDS,
-    LinkQualityOverrides, LinkSelector, MessageSelector, TimedCommand, command_id_for_alias,
-    display_name_for_command, kernel_command_display_names,
+    ActorSelector, ClockChange, Command, DiskFaultOrRepair, KERNEL_COMMAND_IDS, LinkQualityOverrides,
+    LinkSelector, MessageSelector, TimedCommand,
 };
 pub(crate) use validate::built_in_program_refusal;
 pub use validate::{validate_command, validate_command_in_run};

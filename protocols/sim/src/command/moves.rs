@@ -68,15 +68,6 @@ impl ModeCommand {
         }
     }
 
-    /// What the trace hash takes in the command's place. Stored runs have hashes of this form.
-    pub(crate) fn hashed_form(self) -> Command {
-        Command::LabCommand {
-            verb: KEYWORD.into(),
-            who: ActorSelector::Actor(ActorId::node(0)),
-            words: self.words(),
-        }
-    }
-
     pub(crate) fn describe(self) -> String {
         match self {
             Self::On { .. } => "the run starts to wait for moves".to_owned(),

@@ -37,7 +37,7 @@ pub fn parse_command(text: &str) -> Result<Command, CommandError> {
         return command
             .ok_or_else(|| CommandError::Verb { verb: first.to_owned(), reason: reason.to_owned() });
     }
-    let id = super::command_id_for_alias(first);
+    let id = crate::names::current_keyword(first);
     if !KERNEL_COMMAND_IDS.contains(&id) {
         return parse_lab_command(first, rest);
     }
@@ -74,9 +74,9 @@ pub fn parse_timed_command(text: &str) -> Result<TimedCommand, CommandError> {
 
 fn parse_built_in_command(command_id: &str, words: &mut WordCursor<'_>) -> Result<Command, CommandError> {
     Ok(match command_id {
-        "cut" => parse_partition(words, true)?,
-        "mend" if words.peek().is_none() => Command::Reconnect(None),
-        "mend" => Command::Reconnect(Some(Box::new(parse_partition(words, false)?))),
+        "partition" => parse_partition(words, true)?,
+        "reconnect" if words.peek().is_none() => Command::Reconnect(None),
+        "reconnect" => Command::Reconnect(Some(Box::new(parse_partition(words, false)?))),
         "crash" => {
             let who = words.parse_selector()?;
             let keep = words
@@ -95,7 +95,7 @@ fn parse_built_in_command(command_id: &str, words: &mut WordCursor<'_>) -> Resul
         },
         "clock" => parse_clock_command(words)?,
         "disk" => parse_disk_command(words)?,
-        "lie" => {
+        "byzantine" => {
             let (who, how) = (words.parse_selector()?, words.parse_name("a Byzantine behaviour, or off")?);
             let to = if words.consume_if("to") { words.parse_selectors()? } else { Vec::new() };
             Command::Byzantine { who, how, to, span: words.parse_optional_duration()? }
@@ -115,7 +115,7 @@ fn parse_built_in_command(command_id: &str, words: &mut WordCursor<'_>) -> Resul
         }
         "deliver" => Command::Deliver(parse_message_selector(words, &[])?),
         "duplicate" => Command::Duplicate(parse_message_selector(words, &[])?),
-        "bend" => parse_tamper_command(words)?,
+        "tamper" => parse_tamper_command(words)?,
         "hold" => Command::Hold(parse_link_selector(words)?),
         "release" if words.peek().is_none() => Command::Release(LinkSelector::All),
         "release" => Command::Release(parse_link_selector(words)?),
@@ -124,7 +124,7 @@ fn parse_built_in_command(command_id: &str, words: &mut WordCursor<'_>) -> Resul
             let name = words.parse_name("a timer name, such as election")?;
             Command::Fire { who, timer: moves::join_timer(&name, words.parse_message_ordinal()?) }
         }
-        "redraw" => Command::Reseed(words.parse_number("an integer, such as 17", 0, u32::MAX)?),
+        "reseed" => Command::Reseed(words.parse_number("an integer, such as 17", 0, u32::MAX)?),
         "heal" if words.peek().is_none() => Command::Heal(Vec::new()),
         "heal" => Command::Heal(words.parse_selectors()?),
         "site" => Command::Site { name: words.parse_site()?, who: words.parse_actor_ids()? },
@@ -296,10 +296,7 @@ fn parse_set_command(rest: &str) -> Result<Command, CommandError> {
 
 /// Parses a lab-specific command of the form `NAME TARGET ARGS...`, such as `put c1 x=1`. `rest` is the text after the name.
 fn parse_lab_command(name: &str, rest: &str) -> Result<Command, CommandError> {
-    let suggestion = || {
-        closest_match(name, super::kernel_command_display_names().chain(KERNEL_COMMAND_IDS.iter().copied()))
-            .map(str::to_owned)
-    };
+    let suggestion = || closest_match(name, KERNEL_COMMAND_IDS.iter().copied()).map(str::to_owned);
     if !is_valid_name(name) {
         return Err(CommandError::Unknown { word: excerpt(name), near: suggestion() });
     }

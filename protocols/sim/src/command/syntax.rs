@@ -94,15 +94,15 @@ pub enum ClockChange {
 /// An action on a run: a fault, a repair, a setting change or a client request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Command {
-    /// `cut n1 n2 | n3 n4 n5 [for 3s]`: partitions the network between the groups. If only one group is given, it is cut off from
-    /// all other nodes. If that group is a site (`cut east`), it is also cut off from the clients at other sites.
+    /// `partition n1 n2 | n3 n4 n5 [for 3s]`: partitions the network between the groups. If only one group is given, it is cut off from
+    /// all other nodes. If that group is a site (`partition east`), it is also cut off from the clients at other sites.
     Partition {
         /// The sides of the partition.
         groups: Vec<Vec<ActorSelector>>,
         /// How long the partition lasts, or `None` if it lasts until another command ends it.
         span: Option<Span>,
     },
-    /// `cut n1→n3 [for 3s]`: an asymmetric partition, which blocks messages in one direction only.
+    /// `partition n1→n3 [for 3s]`: an asymmetric partition, which blocks messages in one direction only.
     PartitionOneWay {
         /// The senders whose messages are blocked.
         from: Vec<ActorSelector>,
@@ -111,7 +111,7 @@ pub enum Command {
         /// How long the partition lasts, or `None` if it lasts until another command ends it.
         span: Option<Span>,
     },
-    /// `mend` removes every partition. `mend n1 | n2 n3` and `mend n1→n3` remove the partition with those sides.
+    /// `reconnect` removes every partition. `reconnect n1 | n2 n3` and `reconnect n1→n3` remove the partition with those sides.
     Reconnect(Option<Box<Command>>),
     /// `crash n1 [keep 2] [torn]`: stops a node immediately. Only a prefix of its unsynced writes survives.
     Crash {
@@ -162,7 +162,7 @@ pub enum Command {
         /// How long the disk fault lasts, or `None` if it lasts until another command ends it.
         span: Option<Span>,
     },
-    /// `lie n1 equivocate [to n2 n3] [for 2s]`: makes an actor Byzantine, with one of the lab's behaviours; `lie n1 off` ends
+    /// `byzantine n1 equivocate [to n2 n3] [for 2s]`: makes an actor Byzantine, with one of the lab's behaviours; `byzantine n1 off` ends
     /// it.
     Byzantine {
         /// The Byzantine actor.
@@ -204,7 +204,7 @@ pub enum Command {
     Deliver(MessageSelector),
     /// `duplicate n1→n3 append #2`: makes a second copy of a message in flight.
     Duplicate(MessageSelector),
-    /// `bend n1→n3 vote #1 BEHAVIOUR`: tampers with a message in flight, using the named Byzantine behaviour of the lab.
+    /// `tamper n1→n3 vote #1 BEHAVIOUR`: tampers with a message in flight, using the named Byzantine behaviour of the lab.
     Tamper {
         /// The message to tamper with.
         which: MessageSelector,
@@ -231,7 +231,7 @@ pub enum Command {
         /// The setting's new value, as the user typed it.
         value: Arc<str>,
     },
-    /// `redraw 17`: reseeds all later random choices, such as latencies, timeouts and losses. Earlier choices are unaffected. The
+    /// `reseed 17`: reseeds all later random choices, such as latencies, timeouts and losses. Earlier choices are unaffected. The
     /// number is the new seed, so the same number always gives the same choices.
     Reseed(u32),
     /// `heal` ends all faults. `heal n1 n2 n3` ends only the faults of these nodes.
@@ -247,7 +247,7 @@ pub enum Command {
         words: Vec<Arc<str>>,
     },
     /// `site east n1 n2 c1`: defines a site (a location, such as a data centre) with exactly these members. Its name can then be
-    /// used in place of an actor: `cut east | west`, `crash east`, `link east→west loss 10%`, `@leader in east`.
+    /// used in place of an actor: `partition east | west`, `crash east`, `link east→west loss 10%`, `@leader in east`.
     Site {
         /// The site's name.
         name: Arc<str>,
@@ -389,8 +389,8 @@ impl Command {
     /// The command's first word in a run file: one of [`KERNEL_COMMAND_IDS`], or a lab's verb.
     pub fn keyword(&self) -> &str {
         match self {
-            Command::Partition { .. } | Command::PartitionOneWay { .. } => "cut",
-            Command::Reconnect(_) => "mend",
+            Command::Partition { .. } | Command::PartitionOneWay { .. } => "partition",
+            Command::Reconnect(_) => "reconnect",
             Command::Crash { .. } => "crash",
             Command::Restart(_) => "restart",
             Command::Pause { .. } => "pause",
@@ -398,18 +398,18 @@ impl Command {
             Command::Slow { .. } => "slow",
             Command::Clock { .. } => "clock",
             Command::Disk { .. } => "disk",
-            Command::Byzantine { .. } => "lie",
+            Command::Byzantine { .. } => "byzantine",
             Command::Link { .. } => "link",
             Command::Drop(_) | Command::DropNext { .. } => "drop",
             Command::Delay { .. } => "delay",
             Command::Deliver(_) => "deliver",
             Command::Duplicate(_) => "duplicate",
-            Command::Tamper { .. } => "bend",
+            Command::Tamper { .. } => "tamper",
             Command::Hold(_) => "hold",
             Command::Release(_) => "release",
             Command::Fire { .. } => "fire",
             Command::Set { .. } => "set",
-            Command::Reseed(_) => "redraw",
+            Command::Reseed(_) => "reseed",
             Command::Heal(_) => "heal",
             Command::Site { .. } => "site",
             Command::Apart { .. } => "apart",
@@ -477,8 +477,8 @@ impl TimedCommand {
 /// The IDs of the simulator's built-in commands, which are also their first words. A lab must not use one as the name of its own
 /// command.
 pub const KERNEL_COMMAND_IDS: &[&str] = &[
-    "cut",
-    "mend",
+    "partition",
+    "reconnect",
     "crash",
     "restart",
     "pause",
@@ -486,46 +486,19 @@ pub const KERNEL_COMMAND_IDS: &[&str] = &[
     "slow",
     "clock",
     "disk",
-    "lie",
+    "byzantine",
     "link",
     "drop",
     "delay",
     "deliver",
     "duplicate",
-    "bend",
+    "tamper",
     "hold",
     "release",
     "fire",
     "set",
-    "redraw",
+    "reseed",
     "heal",
     "site",
     "apart",
 ];
-
-/// Pairs of `(alias, ID)` for the built-in commands that also have a more standard name, such as `("partition", "cut")`. Users
-/// may type either; files and JSON contain the ID.
-pub const COMMAND_ALIASES: &[(&str, &str)] = &[
-    ("partition", "cut"),
-    ("reconnect", "mend"),
-    ("byzantine", "lie"),
-    ("tamper", "bend"),
-    ("reseed", "redraw"),
-];
-
-/// Returns the name that users see for a built-in command, given its ID. For example, the ID `cut` is shown as `partition`. Any
-/// word that has no such alias is returned unchanged.
-pub fn display_name_for_command(word: &str) -> &str {
-    COMMAND_ALIASES.iter().find(|(_, id)| *id == word).map_or(word, |(alias, _)| alias)
-}
-
-/// Returns the ID of the built-in command that `word` is an alias for, such as `cut` for `partition`. Any other word is returned
-/// unchanged.
-pub fn command_id_for_alias(word: &str) -> &str {
-    COMMAND_ALIASES.iter().find(|(alias, _)| *alias == word).map_or(word, |(_, id)| id)
-}
-
-/// Iterates over the names of the simulator's built-in commands as users see them, such as `partition` instead of the ID `cut`.
-pub fn kernel_command_display_names() -> impl Iterator<Item = &'static str> + Clone {
-    KERNEL_COMMAND_IDS.iter().map(|word| display_name_for_command(word))
-}

@@ -19,7 +19,7 @@ use text::spelling::closest_match;
 /// # Errors
 /// Says what is missing and what exists instead: `there is no node n6 (this run has n1 to n5)`.
 pub fn validate_command<P: Protocol>(command: &Command, parameters: &Parameters) -> Result<(), CommandError> {
-    build_command_validator::<P>(parameters, None).check_command_allowing_aliases(command)
+    build_command_validator::<P>(parameters, None).check_command_with_former_names(command)
 }
 
 /// Like [`validate_command`], but also requires each site to be defined by the lab or by a command in `run_commands`, and refuses
@@ -51,7 +51,7 @@ pub fn validate_command_in_run<P: Protocol>(
         may_be_move: run_commands.iter().any(|timed| ModeCommand::of(&timed.command).is_some()),
         ..build_command_validator::<P>(parameters, Some(&sites))
     };
-    validator.check_command_allowing_aliases(command)
+    validator.check_command_with_former_names(command)
 }
 
 /// Returns why the lab's built-in program cannot serve a request, if the nodes run that program and it cannot. A learner's own
@@ -118,9 +118,9 @@ struct CommandValidator<'a> {
 }
 
 impl CommandValidator<'_> {
-    fn check_command_allowing_aliases(&self, command: &Command) -> Result<(), CommandError> {
+    fn check_command_with_former_names(&self, command: &Command) -> Result<(), CommandError> {
         let mut command = command.clone();
-        self.display_names.resolve_aliases(&mut command);
+        self.display_names.update_names(&mut command);
         self.check_command(&command)
     }
 
@@ -133,9 +133,8 @@ impl CommandValidator<'_> {
             NameKind::Timer => "timer",
             _ => "role",
         };
-        let words: Vec<&str> = ids.iter().map(|id| self.display_names.alias_or_id(kind, id)).collect();
-        let near = closest_match(name, words.iter().chain(ids).copied()).map(str::to_owned);
-        Err(CommandError::NoSuch { what, name: excerpt(name), known: describe_what_lab_offers(&words), near })
+        let near = closest_match(name, ids.iter().copied()).map(str::to_owned);
+        Err(CommandError::NoSuch { what, name: excerpt(name), known: describe_what_lab_offers(ids), near })
     }
 
     fn check_command(&self, command: &Command) -> Result<(), CommandError> {
@@ -284,7 +283,7 @@ impl CommandValidator<'_> {
             None => return Ok(()),
             Some(sites) if sites.contains(&name) => return Ok(()),
             Some(_) if let Some(hint) = self.group_hint(name) => hint,
-            Some(_) if self.role_ids.contains(&self.display_names.id_for_alias(NameKind::Role, name)) => {
+            Some(_) if self.role_ids.contains(&self.display_names.current_id(NameKind::Role, name)) => {
                 format!("{name} is a role, so write @{name}")
             }
             Some([]) => "there are no sites yet; “site east n1 n2” creates one".to_owned(),
@@ -338,10 +337,7 @@ impl CommandValidator<'_> {
     fn check_parameter_assignment(&self, parameter: &str, value: &str) -> Result<(), CommandError> {
         let (_, spec) = self.parameters.find(parameter)?;
         if !spec.live {
-            return Err(ParameterError::Fixed(
-                self.display_names.alias_or_id(NameKind::Setting, spec.id).to_owned(),
-            )
-            .into());
+            return Err(ParameterError::Fixed(spec.id.to_owned()).into());
         }
         self.parameters.parse_value(spec, value)?;
         Ok(())
@@ -354,20 +350,14 @@ impl CommandValidator<'_> {
         args: &[Arc<str>],
     ) -> Result<(), CommandError> {
         let Some(found) = self.lab_commands.iter().find(|known| known.name == verb) else {
-            let own = self
-                .lab_commands
-                .iter()
-                .map(|known| self.display_names.alias_or_id(NameKind::LabCommand, known.name));
-            let args: Vec<&str> =
-                own.chain(super::kernel_command_display_names().map(|word| -> &str { word })).collect();
-            let near =
-                closest_match(verb, args.iter().chain(super::KERNEL_COMMAND_IDS).copied()).map(str::to_owned);
+            let own = self.lab_commands.iter().map(|known| known.name);
+            let args: Vec<&str> = own.chain(super::KERNEL_COMMAND_IDS.iter().copied()).collect();
+            let near = closest_match(verb, args.iter().copied()).map(str::to_owned);
             let known = describe_what_lab_offers(&args);
             return Err(CommandError::NoSuch { what: "command", name: excerpt(verb), known, near });
         };
-        let word = self.display_names.alias_or_id(NameKind::LabCommand, verb);
-        self.check_actor_kind(word, target, found.client)?;
-        let refused = |reason| CommandError::Verb { verb: word.to_owned(), reason };
+        self.check_actor_kind(verb, target, found.client)?;
+        let refused = |reason| CommandError::Verb { verb: verb.to_owned(), reason };
         if let ActorSelector::Actor(client) = target
             && let Some(reason) = (self.reason_client_cannot_send)(self.parameters, *client)
         {

@@ -114,12 +114,12 @@ impl Display for Command {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Command::Partition { groups, span } => {
-                f.write_str("cut ")?;
+                f.write_str("partition ")?;
                 write_partition_groups(f, groups)?;
                 write_duration_suffix(f, *span)
             }
             Command::PartitionOneWay { from, to, span } => {
-                f.write_str("cut ")?;
+                f.write_str("partition ")?;
                 write_one_way_partition_sides(f, from, to)?;
                 write_duration_suffix(f, *span)
             }
@@ -150,7 +150,7 @@ impl Display for Command {
                 write_duration_suffix(f, *span)
             }
             Command::Byzantine { who, how, to, span } => {
-                write!(f, "lie {who} {how}")?;
+                write!(f, "byzantine {who} {how}")?;
                 if !to.is_empty() {
                     f.write_str(" to ")?;
                     write_selectors(f, to)?;
@@ -167,9 +167,9 @@ impl Display for Command {
             Command::Delay { which, by } => write!(f, "delay {which} by {}", by.to_command_syntax()),
             Command::Deliver(which) => write!(f, "deliver {which}"),
             Command::Duplicate(which) => write!(f, "duplicate {which}"),
-            Command::Tamper { which, how } => write!(f, "bend {which} {how}"),
+            Command::Tamper { which, how } => write!(f, "tamper {which} {how}"),
             Command::Hold(links) => write!(f, "hold {links}"),
-            Command::Reseed(number) => write!(f, "redraw {number}"),
+            Command::Reseed(number) => write!(f, "reseed {number}"),
             Command::Release(LinkSelector::All) => f.write_str("release"),
             Command::Release(links) => write!(f, "release {links}"),
             Command::Fire { who, timer } => write!(f, "fire {who} {timer}"),
@@ -199,9 +199,9 @@ impl Display for TimedCommand {
     }
 }
 
-/// Writes the `mend` command, which removes partitions. If `partition` is given, its sides follow, as in `mend n1 | n2 n3`.
+/// Writes the `reconnect` command, which removes partitions. If `partition` is given, its sides follow, as in `reconnect n1 | n2 n3`.
 fn write_reconnect_command(f: &mut Formatter<'_>, partition: Option<&Command>) -> fmt::Result {
-    f.write_str("mend")?;
+    f.write_str("reconnect")?;
     match partition {
         Some(Command::Partition { groups, .. }) => {
             f.write_str(" ")?;

@@ -79,7 +79,7 @@ impl SeedHashByPurpose {
         Self(keys)
     }
 
-    /// Returns these hashes with `extra_seed` mixed into each, which changes all later random numbers of the run. The `redraw`
+    /// Returns these hashes with `extra_seed` mixed into each, which changes all later random numbers of the run. The `reseed`
     /// command uses this to try an alternative future.
     pub fn reseeded_with(mut self, extra_seed: u32) -> Self {
         for key in &mut self.0 {

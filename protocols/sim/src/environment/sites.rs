@@ -1,7 +1,7 @@
 //! Sites: named locations of nodes and clients (`site east n1 n2 c1`), and the latency between them (`apart east west 30ms`).
 //!
 //! A site's name is shorthand. Before a command runs, [`Sites::expand_command`] replaces it with the site's current members, so
-//! `cut east | west` becomes a partition between lists of actors. The kernel uses sites only for latency.
+//! `partition east | west` becomes a partition between lists of actors. The kernel uses sites only for latency.
 
 use crate::command::syntax::{ActorSelector, Command, LinkSelector, MessageSelector};
 use crate::environment::groups::{GroupPart, Groups};
@@ -123,7 +123,7 @@ impl Sites {
 /// Returns each resulting command with the record that it came from. Site membership starts as `initial_sites` and follows the
 /// recorded `site` commands.
 ///
-/// Roles such as `@leader` are left unresolved. A one-sided partition such as `cut east` lists only the site's members, not the
+/// Roles such as `@leader` are left unresolved. A one-sided partition such as `partition east` lists only the site's members, not the
 /// actors that they are cut off from.
 pub fn expand_sites_in_recorded_commands<'a>(
     initial_sites: &Sites,
@@ -231,7 +231,7 @@ impl SiteCommandExpander<'_> {
     }
 
     /// Replaces the site names in a partition's groups with their members. If there is only one group and it names a site, as in
-    /// `cut east`, this adds the other side: all other nodes, and the other clients that belong to a site.
+    /// `partition east`, this adds the other side: all other nodes, and the other clients that belong to a site.
     fn expand_partition_groups(&self, groups: &[Vec<ActorSelector>]) -> Vec<Vec<ActorSelector>> {
         let mut spelled: Vec<Vec<ActorSelector>> =
             groups.iter().map(|group| self.expand_selectors(group)).collect();
@@ -314,24 +314,24 @@ mod tests {
     fn a_site_expands_to_its_members() {
         let sites = ["site east n1 n2 c1", "site west n3 c2"];
         for (written, meant) in [
-            ("cut east | west", &["cut n1 n2 c1 | n3 c2"][..]),
-            ("cut east", &["cut n1 n2 c1 | n3 n4 c2"]),
-            ("cut n1", &["cut n1"]),
-            ("cut east → west for 2s", &["cut n1 n2 c1 → n3 c2 for 2s"]),
-            ("mend east | west", &["mend n1 n2 c1 | n3 c2"]),
+            ("partition east | west", &["partition n1 n2 c1 | n3 c2"][..]),
+            ("partition east", &["partition n1 n2 c1 | n3 n4 c2"]),
+            ("partition n1", &["partition n1"]),
+            ("partition east → west for 2s", &["partition n1 n2 c1 → n3 c2 for 2s"]),
+            ("reconnect east | west", &["reconnect n1 n2 c1 | n3 c2"]),
             ("crash west keep 0", &["crash n3 keep 0", "crash c2 keep 0"]),
             ("restart @leader", &["restart n2"]),
             ("heal west", &["heal n3 c2"]),
             ("link west-n1 delay 5ms", &["link n3-n1 delay 5ms", "link c2-n1 delay 5ms"]),
             ("link n4→east ok", &["link n4→n1 ok", "link n4→n2 ok", "link n4→c1 ok"]),
             ("hold west", &["hold n3", "hold c2"]),
-            ("lie n4 x to west", &["lie n4 x to n3 c2"]),
+            ("byzantine n4 x to west", &["byzantine n4 x to n3 c2"]),
             ("put c1 x=1", &["put c1 x=1"]),
             // An empty site matches no actor, rather than all actors.
             ("crash north", &[]),
             ("heal north", &[]),
-            ("lie n1 x to north", &[]),
-            ("cut north | west", &["cut  | n3 c2"]),
+            ("byzantine n1 x to north", &[]),
+            ("partition north | west", &["partition  | n3 c2"]),
         ] {
             assert_eq!(spelled(&sites, written), meant, "{written}");
         }

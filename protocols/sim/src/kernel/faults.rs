@@ -289,7 +289,7 @@ impl Kernel {
     }
 
     /// Whether `client` is a victim of `byzantine_node`, assuming that the node's behaviour is to censor clients. The victims are
-    /// the clients named in the `lie` command that made it Byzantine, or `c1` if it names none.
+    /// the clients named in the `byzantine` command that made it Byzantine, or `c1` if it names none.
     pub(crate) fn is_censoring_client(&self, byzantine_node: ActorIndex, client: ActorId) -> bool {
         let Some(lie) = self.actor(byzantine_node).faults.byzantine_fault() else { return false };
         let mut named = lie

@@ -12,15 +12,11 @@ impl Kernel {
         self.actor(actor_index).history_process_id
     }
 
-    pub(crate) fn record_operation_invocation(
-        &mut self,
-        actor_index: ActorIndex,
-        function: &str,
-    ) -> OperationId {
+    pub(crate) fn record_operation_invocation(&mut self, actor_index: ActorIndex) -> OperationId {
         let id = OperationId(self.invoked_operation_count);
         self.invoked_operation_count += 1;
         let who = u64::from(self.actor_id(actor_index).raw());
-        self.trace_hash = mix_u64(mix_u64(self.trace_hash, who << 16 | 0xa), function.len() as u64);
+        self.trace_hash = mix_u64(self.trace_hash, who << 16 | 0xa);
         id
     }
 
@@ -39,7 +35,10 @@ impl Kernel {
         trace: &mut TraceRecorder<'_>,
     ) {
         self.trace_hash = mix_u64(self.trace_hash, (outcome as u64) << 8 | 0xb);
-        crate::trace::digest::mix_into_hash(&mut self.trace_hash, output);
+        // The output of any other operation is an explanation in the lab's words.
+        if outcome == OperationOutcome::Ok {
+            crate::trace::digest::mix_into_hash(&mut self.trace_hash, output);
+        }
         if outcome == OperationOutcome::Unknown {
             self.actor_mut(actor_index).history_process_id = self.next_history_process_id;
             self.next_history_process_id += 1;

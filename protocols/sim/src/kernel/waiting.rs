@@ -298,5 +298,5 @@ impl Kernel {
 
 /// Whether a command can select something by this name, which a learner's program may have made up.
 fn can_be_typed(names: DisplayNames, kind: NameKind, name: &str) -> bool {
-    is_valid_name(name) && names.id_for_alias(kind, name) == name
+    is_valid_name(name) && names.current_id(kind, name) == name
 }

@@ -201,7 +201,7 @@ impl Script {
     /// # Errors
     /// Names the setting or command that the lab does not accept.
     pub fn setup(&self, lab: &dyn Lab) -> Result<RunSetup, String> {
-        let mut parameters = Parameters::defaults(lab.parameters()).with_name_aliases(lab.names());
+        let mut parameters = Parameters::defaults(lab.parameters()).with_names(lab.names());
         for assignment in self.settings.split_whitespace() {
             parameters.assign(assignment).map_err(|error| format!("“{assignment}”: {error}"))?;
         }
@@ -209,7 +209,7 @@ impl Script {
         let mut commands = Vec::new();
         for text in self.commands.split(';').map(str::trim).filter(|text| !text.is_empty()) {
             let mut timed = parse_timed_command(text).map_err(|error| format!("“{text}”: {error}"))?;
-            lab.names().resolve_aliases(&mut timed.command);
+            lab.names().update_names(&mut timed.command);
             lab.check(&timed.command, &parameters).map_err(|error| format!("“{text}”: {error}"))?;
             commands.push(timed);
         }

@@ -226,8 +226,14 @@ pub enum FaultClass {
         /// The largest number of Byzantine nodes.
         limit: u16,
     },
-    /// A command to inject as a fault, such as a membership change. In its text, `{node}` stands for a random node.
-    Verb(&'static str),
+    /// A command to inject as a fault, such as a membership change.
+    Verb {
+        /// The command, in which `{node}` stands for a random node.
+        text: &'static str,
+        /// The number of the fault's random stream. Any number above 100 will do that the lab's other faults do not have. Changing
+        /// it changes every run with random faults.
+        stream: u64,
+    },
 }
 
 /// A guarantee that a lab offers, and the faults that it tolerates.

@@ -296,8 +296,8 @@ pub trait Simulation: Send {
 pub trait Lab: Sync + Send {
     /// The lab's identity and description.
     fn about(&self) -> &'static LabDescription;
-    /// The table that maps the IDs of the lab's settings, messages, timers and so on to the titles that users read. It also holds
-    /// aliases, which are alternative spellings that users may type.
+    /// The table that maps the IDs of the lab's settings, messages, timers and so on to the titles that users read. It also knows their
+    /// former names.
     fn names(&self) -> DisplayNames {
         DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES.with_potholes(self.potholes())
     }

@@ -268,7 +268,7 @@ pub struct Parameters {
     values: Arc<[ParameterValue]>,
     /// The program that the user wrote for the nodes to run, or `None` if the run has none.
     learner_program: Option<ProgramSource>,
-    /// The user-facing aliases for parameters and their options, which parsing accepts as well as their IDs.
+    /// The lab's names, through which parsing accepts the former names of parameters and their options.
     names: DisplayNames,
 }
 
@@ -293,9 +293,8 @@ impl Parameters {
         }
     }
 
-    /// Returns these parameters with `names` as their table of aliases. An alias is a user-facing name for a parameter or one of
-    /// its options, and parsing accepts it as well as the ID.
-    pub fn with_name_aliases(self, names: DisplayNames) -> Self {
+    /// Returns these parameters, which then also accept the former names in `names`.
+    pub fn with_names(self, names: DisplayNames) -> Self {
         Self { names, ..self }
     }
 
@@ -304,42 +303,34 @@ impl Parameters {
         self.specs
     }
 
-    /// Returns the index and the definition of the parameter with this ID or alias.
+    /// Returns the index and the definition of the parameter with this ID or former name.
     ///
     /// # Errors
     /// If there is no such parameter.
     pub fn find(&self, id: &str) -> Result<(usize, &'static Parameter), ParameterError> {
         let position = |id| self.specs.iter().position(|spec| spec.id == id);
-        let found = position(id).or_else(|| position(self.names.id_for_alias(names::NameKind::Setting, id)));
+        let found = position(id).or_else(|| position(self.names.current_id(names::NameKind::Setting, id)));
         found.map(|at| (at, &self.specs[at])).ok_or_else(|| {
             let ids = self.specs.iter().map(|spec| spec.id);
-            let words = ids.clone().map(|id| self.names.alias_or_id(names::NameKind::Setting, id));
             ParameterError::Unknown {
                 id: id.chars().take(40).collect(),
-                near: closest_match(id, words.clone().chain(ids)).map(str::to_owned),
-                known: words.collect::<Vec<_>>().join(", "),
+                near: closest_match(id, ids.clone()).map(str::to_owned),
+                known: ids.collect::<Vec<_>>().join(", "),
             }
         })
     }
 
-    /// Parses `text` as a value of the parameter `spec`. Unlike [`Parameter::parse_value`], this accepts aliases.
+    /// Parses `text` as a value of the parameter `spec`. Unlike [`Parameter::parse_value`], this accepts former names.
     ///
     /// # Errors
     /// Says which values are valid.
     pub fn parse_value(&self, spec: &Parameter, text: &str) -> Result<ParameterValue, ParameterError> {
         let lacks_unit = || matches!(spec.kind, ParameterKind::Span { .. }) && text.parse::<u32>().is_ok();
-        spec.parse_value(self.names.choice_id_for_alias(spec.id, text)).map_err(|_| ParameterError::Value {
-            id: self.names.alias_or_id(names::NameKind::Setting, spec.id).to_owned(),
+        spec.parse_value(self.names.current_choice(spec.id, text)).map_err(|_| ParameterError::Value {
+            id: spec.id.to_owned(),
             given: text.chars().take(30).collect(),
-            range: self.describe_range(spec) + if lacks_unit() { ", with the unit" } else { "" },
+            range: spec.describe_range() + if lacks_unit() { ", with the unit" } else { "" },
         })
-    }
-
-    /// Describes the valid values of the parameter `spec`. Unlike [`Parameter::describe_range`], this lists a choice's options by
-    /// their user-facing aliases, where they have one, rather than by ID.
-    pub fn describe_range(&self, spec: &Parameter) -> String {
-        let ParameterKind::Choice(words) = spec.kind else { return spec.describe_range() };
-        words.iter().map(|word| self.names.choice_alias_or_id(spec.id, word)).collect::<Vec<_>>().join(", ")
     }
 
     /// Parses `value` and assigns it to a parameter.
@@ -398,7 +389,6 @@ impl Parameters {
     }
 
     /// Like [`Parameters::get_switch`], but fast enough for a handler: it searches from the end, where the newest potholes are.
-    #[inline]
     pub fn is_pothole_on(&self, id: &str) -> bool {
         let index = self.specs.iter().rposition(|spec| spec.id == id);
         matches!(index.and_then(|index| self.values.get(index)), Some(ParameterValue::Switch(true)))
@@ -430,10 +420,14 @@ impl Parameters {
         }
     }
 
+    /// Each parameter that differs from its default, with its value, in definition order.
+    pub fn changed(&self) -> impl Iterator<Item = (&'static Parameter, ParameterValue)> {
+        self.specs.iter().zip(self.values.iter().copied()).filter(|(spec, value)| spec.default != *value)
+    }
+
     /// Returns `PARAM=VALUE` for each parameter that differs from its default, in definition order.
     pub fn non_default_assignments(&self) -> Vec<String> {
-        let differs = self.specs.iter().zip(self.values.iter()).filter(|(p, v)| p.default != **v);
-        differs.map(|(p, v)| format!("{}={}", p.id, p.format_value(*v))).collect()
+        self.changed().map(|(spec, value)| format!("{}={}", spec.id, spec.format_value(value))).collect()
     }
 }
 

@@ -37,7 +37,7 @@ impl fmt::Display for Amount {
     }
 }
 
-/// An evaluated inequality. Each side has a name for the user, either a setting's alias or a phrase, and a value.
+/// An evaluated inequality. Each side has a name for the user, either a setting's ID or a phrase, and a value.
 #[derive(Clone, Copy, Debug)]
 pub struct Relation {
     sides: [(&'static str, Amount); 2],

@@ -1,44 +1,46 @@
-//! Aliases and titles in commands.
+//! Former names and titles in commands.
 
 use std::sync::Arc;
 
 use super::{DisplayNames, NameKind, pattern};
 use crate::command::{self, ActorSelector, Command, MessageSelector};
 
-/// The form that names are translated into: their IDs, or the aliases that users see.
+/// The current name of the simulator's command `word`. Any other word is returned unchanged.
+pub fn current_keyword(word: &str) -> &str {
+    if command::KERNEL_COMMAND_IDS.contains(&word) {
+        return word;
+    }
+    DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES.current_id(NameKind::LabCommand, word)
+}
+
+/// The names that a command is translated into.
 #[derive(Clone, Copy)]
-enum IdOrAlias {
-    Id,
-    Alias,
+enum Spelling {
+    Current,
+    Original,
 }
 
 impl DisplayNames {
-    /// Replaces the aliases in a command with the IDs that they stand for. Do this before a command is hashed, saved or compared.
-    pub fn resolve_aliases(self, command: &mut Command) {
-        NameTranslator { names: self, output_form: IdOrAlias::Id }.translate_command(command);
+    /// Replaces any former names in a command by the current ones. Do this before a command is shown, saved or compared.
+    pub fn update_names(self, command: &mut Command) {
+        NameTranslator { names: self, spelling: Spelling::Current }.translate_command(command);
     }
 
-    /// Formats a command for a user to read or type, with aliases in place of IDs, as in `partition n1 | n2`. Files and JSON use
-    /// the command's `to_string` instead, which keeps the IDs.
-    pub fn format_with_aliases(self, command: &Command) -> String {
-        let mut command = command.clone();
-        NameTranslator { names: self, output_form: IdOrAlias::Alias }.translate_command(&mut command);
-        let text = command.to_string();
-        let first = command.keyword();
-        format!("{}{}", command::display_name_for_command(first), &text[first.len()..])
+    /// Formats a command with its [original names](DisplayNames::original_id).
+    pub fn original_command_text(self, command: &Command) -> String {
+        let mut original = command.clone();
+        NameTranslator { names: self, spelling: Spelling::Original }.translate_command(&mut original);
+
+        // A lab's own verb has just been translated, whereas the simulator's keywords are not part of the syntax tree.
+        let text = original.to_string();
+        let keyword = original.keyword();
+        let shared = DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES;
+        text.replacen(keyword, shared.original_id(NameKind::LabCommand, keyword), 1)
     }
 
-    /// Parses a command from `text` and formats it with aliases, as [`DisplayNames::format_with_aliases`] does. Text that is not
-    /// a valid command is returned unchanged.
-    pub fn reformat_with_aliases(self, text: &str) -> String {
-        command::parse_command(text)
-            .map_or_else(|_| text.to_owned(), |command| self.format_with_aliases(&command))
-    }
-
-    /// Returns the name that users see for a command, given the command's first word: `partition` for `cut`, for example. A word
-    /// that has no alias is returned unchanged.
-    pub fn command_display_name(self, word: &str) -> &str {
-        command::display_name_for_command(self.alias_or_id(NameKind::LabCommand, word))
+    /// Formats `SETTING=VALUE` with its [original names](DisplayNames::original_id).
+    pub fn original_assignment(self, setting: &str, value: &str) -> String {
+        format!("{}={}", self.original_id(NameKind::Setting, setting), self.original_choice(setting, value))
     }
 
     /// Describes a command as a sentence in the present tense, without a full stop: "n1 crashes and loses its unsynced writes".
@@ -68,14 +70,14 @@ impl DisplayNames {
 
 struct NameTranslator {
     names: DisplayNames,
-    output_form: IdOrAlias,
+    spelling: Spelling,
 }
 
 impl NameTranslator {
-    fn translate_id_or_alias(&self, kind: NameKind, word: &mut Arc<str>) {
-        let translated = match self.output_form {
-            IdOrAlias::Id => self.names.id_for_alias(kind, word),
-            IdOrAlias::Alias => self.names.alias_or_id(kind, word),
+    fn translate_name(&self, kind: NameKind, word: &mut Arc<str>) {
+        let translated = match self.spelling {
+            Spelling::Current => self.names.current_id(kind, word),
+            Spelling::Original => self.names.original_id(kind, word),
         };
         if translated != &**word {
             *word = translated.into();
@@ -84,34 +86,34 @@ impl NameTranslator {
 
     fn translate_selector(&self, selector: &mut ActorSelector) {
         if let ActorSelector::Role(role) | ActorSelector::RoleAt(role, _) = selector {
-            self.translate_id_or_alias(NameKind::Role, role);
+            self.translate_name(NameKind::Role, role);
         }
     }
 
     fn translate_message_selector(&self, selector: &mut MessageSelector) {
-        selector.kind.iter_mut().for_each(|kind| self.translate_id_or_alias(NameKind::Message, kind));
+        selector.kind.iter_mut().for_each(|kind| self.translate_name(NameKind::Message, kind));
     }
 
     fn translate_timer(&self, timer: &mut Arc<str>) {
         let (name, number) = crate::command::moves::split_timer(timer);
         let mut name = name.into();
-        self.translate_id_or_alias(NameKind::Timer, &mut name);
+        self.translate_name(NameKind::Timer, &mut name);
         *timer = crate::command::moves::join_timer(&name, number);
     }
 
     fn translate_assignment(&self, setting: &mut Arc<str>, value: &mut Arc<str>) {
-        let id = self.names.id_for_alias(NameKind::Setting, setting);
-        *value = match self.output_form {
-            IdOrAlias::Id => self.names.choice_id_for_alias(id, value).into(),
-            IdOrAlias::Alias => self.names.choice_alias_or_id(id, value).into(),
+        let id = self.names.current_id(NameKind::Setting, setting);
+        *value = match self.spelling {
+            Spelling::Current => self.names.current_choice(id, value).into(),
+            Spelling::Original => self.names.original_choice(id, value).into(),
         };
-        self.translate_id_or_alias(NameKind::Setting, setting);
+        self.translate_name(NameKind::Setting, setting);
     }
 
     fn translate_command(&self, command: &mut Command) {
         command.visit_actors(&mut |who| self.translate_selector(who));
         match command {
-            Command::Byzantine { how, .. } => self.translate_id_or_alias(NameKind::ByzantineBehaviour, how),
+            Command::Byzantine { how, .. } => self.translate_name(NameKind::ByzantineBehaviour, how),
             Command::Drop(which)
             | Command::DropNext { which, .. }
             | Command::Delay { which, .. }
@@ -119,11 +121,11 @@ impl NameTranslator {
             | Command::Duplicate(which) => self.translate_message_selector(which),
             Command::Tamper { which, how } => {
                 self.translate_message_selector(which);
-                self.translate_id_or_alias(NameKind::ByzantineBehaviour, how);
+                self.translate_name(NameKind::ByzantineBehaviour, how);
             }
             Command::Fire { timer, .. } => self.translate_timer(timer),
             Command::Set { parameter, value } => self.translate_assignment(parameter, value),
-            Command::LabCommand { verb, .. } => self.translate_id_or_alias(NameKind::LabCommand, verb),
+            Command::LabCommand { verb, .. } => self.translate_name(NameKind::LabCommand, verb),
             _ => {}
         }
     }

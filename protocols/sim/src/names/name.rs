@@ -27,19 +27,15 @@ pub enum NameKind {
     ByzantineBehaviour,
     /// One of the lab's own commands.
     LabCommand,
-    /// A text whose wording has changed since an earlier release. The old wording serves as its ID. It is still needed, because
-    /// it is part of the hash of a run's events or because a lesson's goal can match it.
-    RewordedText,
 }
 
-/// An entry in a lab's table of display names. It maps one ID to the title that users read and, optionally, to an alias that they
-/// can type. Some kinds carry extra data, such as the name of a guarantee's violation.
+/// An entry in a lab's table of display names. It maps one ID to the title that users read. Some kinds carry extra data, such as
+/// the name of a guarantee's violation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Name {
     pub(super) kind: NameKind,
     pub(super) id: &'static str,
     pub(super) title: &'static str,
-    pub(super) alias: &'static str,
     detail: NameDetails,
     is_always_stated: bool,
     is_gradual: bool,
@@ -70,15 +66,7 @@ enum NameDetails {
 
 impl Name {
     const fn new(kind: NameKind, id: &'static str, title: &'static str) -> Self {
-        Self {
-            kind,
-            id,
-            title,
-            alias: "",
-            detail: NameDetails::NoDetails,
-            is_always_stated: false,
-            is_gradual: false,
-        }
+        Self { kind, id, title, detail: NameDetails::NoDetails, is_always_stated: false, is_gradual: false }
     }
 
     /// Sets the title of a setting, such as "Election timeout". Use it for a number, a duration or a choice; an on/off setting
@@ -111,8 +99,7 @@ impl Name {
         Self::switch(id, "", off_heading, on_heading)
     }
 
-    /// Sets the title for one value of a multiple-choice setting. `id` has the form `SETTING=VALUE`, such as `store=numbers`. If
-    /// you add an alias to this entry, give only the value, without `SETTING=`.
+    /// Sets the title for one value of a multiple-choice setting. `id` has the form `SETTING=VALUE`, such as `store=fencing`.
     pub const fn choice(id: &'static str, title: &'static str) -> Self {
         Self::new(NameKind::Choice, id, title)
     }
@@ -187,20 +174,8 @@ impl Name {
         }
     }
 
-    /// Declares that a text has been reworded since an earlier release, so that lesson goals accept both wordings. Use it when
-    /// the old wording must keep working, because it is hashed or because a goal can match it. Each `{}` in `old_wording`
-    /// captures any text, which `new_wording` inserts in order with `{}`, or by position with `{1}`, `{2}`.
-    pub const fn reworded(old_wording: &'static str, new_wording: &'static str) -> Self {
-        Self::new(NameKind::RewordedText, old_wording, new_wording)
-    }
-
-    /// Adds an alias that users see and may type, for an ID that is not the standard term.
-    pub const fn with_alias(self, alias: &'static str) -> Self {
-        Self { alias, ..self }
-    }
-
-    /// Gives a message the one-word name that its paper or real system uses, such as `RequestVote`. Commands are displayed with
-    /// this name, and accept it as well as the ID and the alias.
+    /// Gives a message the one-word name that its paper or real system uses, such as `RequestVote`. It is the message's title
+    /// in the list of moves.
     ///
     /// # Panics
     /// At compile time, if this is not a message.
@@ -328,7 +303,7 @@ impl Name {
         self.kind
     }
 
-    /// The permanent ID that this entry gives a title to, as it appears in links, lesson files and JSON.
+    /// The ID that this entry gives a title to, as it appears in links, lesson files and JSON.
     pub fn id(&self) -> &'static str {
         self.id
     }
@@ -337,11 +312,6 @@ impl Name {
     /// [`DisplayNames::title`](super::DisplayNames::title) to get that.
     pub fn title(&self) -> &'static str {
         self.title
-    }
-
-    /// The alternative to the ID that users see and may type, if there is one.
-    pub fn user_facing_alias(&self) -> Option<&'static str> {
-        non_empty(self.alias)
     }
 
     /// The corresponding setting of a real system, if there is one.

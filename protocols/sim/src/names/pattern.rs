@@ -1,8 +1,8 @@
-//! The two small template languages of [`Name::reworded`](super::Name::reworded) and [`Name::command`](super::Name::command).
+//! The two small template languages of former wordings and of [`Name::command`](super::Name::command).
 
 /// If `text` matches `pattern`, in which each `{}` captures any text, returns `replacement` with the captures filled in.
 /// `replacement` refers to them in order with `{}`, or by position with `{1}`, `{2}`.
-pub(super) fn rewrite_if_matching(text: &str, pattern: &str, replacement: &str) -> Option<String> {
+pub fn rewrite(text: &str, pattern: &str, replacement: &str) -> Option<String> {
     let mut literals = pattern.split("{}");
     let mut rest = text.strip_prefix(literals.next()?)?;
     let mut literals = literals.peekable();

@@ -388,7 +388,7 @@ impl<P: Protocol> Context<'_, P> {
         input: impl IntoIterator<Item = Value>,
         label: String,
     ) -> OperationId {
-        let operation = self.kernel.record_operation_invocation(self.actor_index, function);
+        let operation = self.kernel.record_operation_invocation(self.actor_index);
         let event = self.current_event;
         if let Some(trace) = self.recorder.trace.as_deref_mut() {
             let process = self.kernel.history_process_id(self.actor_index);

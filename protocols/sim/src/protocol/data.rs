@@ -56,10 +56,11 @@ pub trait Message: Clone + Debug + Serialize + Send + Sync + 'static {
         writer.serialize(self);
     }
 
-    /// Mixes the message into `seed` for the trace hash. An override must return the same value, but may cache it.
+    /// Mixes the message into `seed` for the trace hash. Its text is left out, because that may be the lab's wording. A
+    /// lab whose messages only hold a user's data can override this.
     #[inline]
     fn trace_digest(&self, mut seed: u64) -> u64 {
-        crate::trace::digest::mix_into_hash(&mut seed, self);
+        crate::trace::digest::mix_without_text(&mut seed, self);
         seed
     }
 

@@ -135,10 +135,10 @@ impl<'a, P: Protocol> Cluster<'a, P> {
 /// A function that draws a lab's diagram from the cluster's state and the run so far.
 pub type DrawWhiteboardFn<P> = fn(&Cluster<'_, P>, &TraceSoFar<'_>) -> Whiteboard;
 
-/// Returns the table that maps the internal IDs in protocol `P` to the titles and aliases that users see. It covers
+/// Returns the table that maps the internal IDs in protocol `P` to the titles that users see. It covers
 /// [`Protocol::NAMES`] and the protocol's potholes (planted bugs).
 pub(crate) fn display_names_for<P: Protocol>() -> DisplayNames {
-    DisplayNames::new(P::NAMES).with_potholes(P::potholes())
+    DisplayNames::new(P::NAMES).of_lab(P::ABOUT.id).with_potholes(P::potholes())
 }
 
 /// Like [`display_names_for`], but for the [variant](Protocol::variant) that `parameters` belong to, if any.
@@ -184,8 +184,8 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// The lab's ID, title and description.
     const ABOUT: LabDescription = Self::INFO.about;
 
-    /// The user-facing names of the lab's parameters, guarantees, timers, commands and so on. Each entry maps one internal ID to
-    /// a title to display and, optionally, an alias that users can type; see [`crate::names`].
+    /// The user-facing names of the lab's parameters, guarantees, timers, commands and so on. Each entry maps one ID to its
+    /// title; see [`crate::names`].
     const NAMES: &'static [Name] = &[];
 
     /// Where the numbers of each reference curve come from: a publication, a published formula or this project's own

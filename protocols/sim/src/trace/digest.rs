@@ -27,7 +27,17 @@ pub fn hash_of<T: Serialize + ?Sized>(value: &T) -> u64 {
 /// Mixes a value into a rolling hash. The result depends on the order of the calls.
 #[inline]
 pub fn mix_into_hash<T: Serialize + ?Sized>(hash: &mut u64, value: &T) {
-    let mut hasher = HashingSerializer { hash: *hash };
+    mix_with(HashingSerializer { hash: *hash, skips_text: false }, hash, value);
+}
+
+/// Like [`mix_into_hash`], but leaves out every string. The trace hash uses this, so that names and wording can change.
+#[inline]
+pub fn mix_without_text<T: Serialize + ?Sized>(hash: &mut u64, value: &T) {
+    mix_with(HashingSerializer { hash: *hash, skips_text: true }, hash, value);
+}
+
+#[inline]
+fn mix_with<T: Serialize + ?Sized>(mut hasher: HashingSerializer, hash: &mut u64, value: &T) {
     let outcome = value.serialize(&mut hasher);
     *hash = if outcome.is_ok() { hasher.hash } else { mix_u64(hasher.hash, SEQUENCE_END_MARKER) };
 }
@@ -36,6 +46,7 @@ pub fn mix_into_hash<T: Serialize + ?Sized>(hash: &mut u64, value: &T) {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct HashingSerializer {
     hash: u64,
+    skips_text: bool,
 }
 
 impl HashingSerializer {
@@ -127,7 +138,9 @@ impl<'a> Serializer for &'a mut HashingSerializer {
     }
     #[inline]
     fn serialize_str(self, text: &str) -> Result<(), SerializeError> {
-        self.mix_bytes(text.as_bytes());
+        if !self.skips_text {
+            self.mix_bytes(text.as_bytes());
+        }
         Ok(())
     }
     #[inline]
@@ -400,6 +413,17 @@ mod tests {
         mix_into_hash(&mut ba, "b");
         mix_into_hash(&mut ba, "a");
         assert_ne!(ab, ba);
+    }
+
+    #[test]
+    fn without_text_only_the_other_parts_count() {
+        let hash = |number: i8, text: &str| {
+            let mut hash = 0;
+            mix_without_text(&mut hash, &Shape::Pair(number.into(), text.to_owned()));
+            hash
+        };
+        assert_eq!(hash(7, "it leads already"), hash(7, "n1 is already the leader"));
+        assert_ne!(hash(7, "seven"), hash(8, "seven"));
     }
 
     #[test]

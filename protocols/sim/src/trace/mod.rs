@@ -389,8 +389,7 @@ pub struct Trace {
 }
 
 impl Trace {
-    /// Returns the display names of the lab that produced this trace. They map internal IDs to the titles that users read and the
-    /// aliases that they can type.
+    /// Returns the display names of the lab that produced this trace. They map IDs to the titles that users read.
     pub fn names(&self) -> crate::names::DisplayNames {
         self.facts.display_names
     }

@@ -500,7 +500,7 @@ pub struct ExecutedCommand {
     pub event: EventId,
     /// `None` for a fault in an imported history, which may have any name.
     pub command: Option<Command>,
-    /// The command's first word, such as `cut`, which labels its flag.
+    /// The command's first word, such as `partition`, which labels its flag.
     pub word: Arc<str>,
     /// The whole command.
     pub text: Arc<str>,

@@ -66,7 +66,7 @@ impl Handle {
         min + steps.min((max - min).max(0) / step) * step
     }
 
-    /// Whether `name` is the handle's ID or a leading part of it. `cut` names `cut-n1` and `cut-n2`.
+    /// Whether `name` is the handle's ID or a leading part of it. `partition` names `cut-n1` and `cut-n2`.
     pub fn is_named_by(&self, name: &str) -> bool {
         self.id.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
     }

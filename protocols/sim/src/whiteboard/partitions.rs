@@ -9,7 +9,7 @@ use text::english::join_as_prose_list;
 
 impl TraceSoFar<'_> {
     /// Adds a bar to each node's lane for every period in which a partition blocked its messages to or from other nodes. A bar
-    /// runs from the last `cut` before the first such message until the partition ends. A lane's node is taken from the [`ClickAction::SelectActor`]
+    /// runs from the last `partition` before the first such message until the partition ends. A lane's node is taken from the [`ClickAction::SelectActor`]
     /// of its heading, and lanes without one are skipped.
     pub fn add_partition_bars(&self, lanes: &mut Swimlanes) {
         let messages = self.messages((lanes.start_time, lanes.end_time));
@@ -85,7 +85,7 @@ impl TraceSoFar<'_> {
     }
 }
 
-/// Names the nodes that `actor` cannot reach, if there are few. It may not have exchanged a message with all that `cut` separates it from.
+/// Names the nodes that `actor` cannot reach, if there are few. It may not have exchanged a message with all that `partition` separates it from.
 fn partition_bar_label(
     actor: ActorId,
     blocked: &[&MessageArrow],

@@ -31,12 +31,11 @@ impl<P: Protocol> World<P> {
         if timed.disabled {
             return;
         }
-        crate::protocol::display_names_under::<P>(&self.parameters).resolve_aliases(&mut timed.command);
+        crate::protocol::display_names_under::<P>(&self.parameters).update_names(&mut timed.command);
         let expanded_commands = self.resolve_sites_and_roles(&timed.command);
         let mark = recorder.trace.as_deref().map_or(0, |trace| trace.timeline.marks.len() as u32);
         let mut content = 0;
-        let stand_in = ModeCommand::of(&timed.command).map(ModeCommand::hashed_form);
-        crate::trace::digest::mix_into_hash(&mut content, stand_in.as_ref().unwrap_or(&timed.command));
+        crate::trace::digest::mix_without_text(&mut content, &timed.command);
         let event = self.kernel.begin_event(None, EventKind::Command(mark), None, content, recorder);
         if let Some(trace) = recorder.trace.as_deref_mut() {
             let executed = ExecutedCommand::new(self.kernel.now(), event, timed.command.clone());

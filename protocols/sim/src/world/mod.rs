@@ -357,7 +357,7 @@ impl<P: Protocol> World<P> {
                     return;
                 };
                 let mut content = 0;
-                crate::trace::digest::mix_into_hash(&mut content, &(&command_name, &args));
+                crate::trace::digest::mix_into_hash(&mut content, &args);
                 let event = self.kernel.begin_event(
                     Some(slot),
                     EventKind::LabCommand,
@@ -425,7 +425,7 @@ impl<P: Protocol> World<P> {
         recorder: &mut TraceRecorder<'_>,
     ) {
         for fact in &facts {
-            crate::trace::digest::mix_into_hash(&mut self.kernel.trace_hash, fact);
+            crate::trace::digest::mix_without_text(&mut self.kernel.trace_hash, fact);
             self.notify_monitor(slot, event, &MonitorEvent::Fact(fact), recorder);
         }
         match aborted {
@@ -703,7 +703,7 @@ impl<P: Protocol> Simulation for World<P> {
             Some(MessageContents {
                 id: flights.get(handle).id,
                 label: message.label(),
-                digest: message.trace_digest(0),
+                digest: crate::trace::digest::hash_of(message),
                 subjects: subjects_of(message),
                 body: message.program_body(),
             })

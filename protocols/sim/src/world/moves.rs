@@ -37,7 +37,7 @@ impl<P: Protocol> World<P> {
     /// The earliest position at which `command` can be the next move.
     pub(super) fn earliest_position_of_move(&self, command: &Command) -> RunPosition {
         let mut command = command.clone();
-        display_names_under::<P>(&self.parameters).resolve_aliases(&mut command);
+        display_names_under::<P>(&self.parameters).update_names(&mut command);
         self.kernel
             .position_for_move(&self.resolve_sites_and_roles(&command), &timer_kinds::<P>(&self.actors))
     }

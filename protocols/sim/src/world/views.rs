@@ -207,9 +207,7 @@ fn active_faults(kernel: &Kernel, parameters: &Parameters, names: DisplayNames) 
         collect_active_faults_of_actor(kernel, names, slot, &mut chips);
     }
     collect_active_link_faults(kernel, &mut chips);
-    chips.extend(
-        kernel.links.pending_message_drops.iter().map(|drop| pending_drop_fault_view(kernel, names, drop)),
-    );
+    chips.extend(kernel.links.pending_message_drops.iter().map(|drop| pending_drop_fault_view(kernel, drop)));
     for spec in parameters.specs().iter().filter(|spec| spec.pothole) {
         if parameters.get_switch(spec.id) {
             chips.push(ActiveFault {
@@ -258,7 +256,7 @@ fn partition_fault_view(kernel: &Kernel, cut: &Partition) -> ActiveFault {
 }
 
 /// Returns the entry in the UI's list of active faults for a `drop next` command that still has messages to drop.
-fn pending_drop_fault_view(kernel: &Kernel, names: DisplayNames, drop: &PendingMessageDrops) -> ActiveFault {
+fn pending_drop_fault_view(kernel: &Kernel, drop: &PendingMessageDrops) -> ActiveFault {
     let end = |slot: Option<ActorIndex>| slot.map(|slot| kernel.actor_id(slot));
     let (from, to) = (end(drop.from), end(drop.to));
     let which = MessageSelector {
@@ -267,7 +265,7 @@ fn pending_drop_fault_view(kernel: &Kernel, names: DisplayNames, drop: &PendingM
         kind: drop.message_kind.clone(),
         number: 1,
     };
-    let kind = drop.message_kind.as_deref().map(|kind| names.alias_or_id(NameKind::Message, kind).into());
+    let kind = drop.message_kind.clone();
     let shown = MessageSelector { kind, ..which.clone() };
     ActiveFault {
         text: match drop.drops_remaining {

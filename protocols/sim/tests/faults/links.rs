@@ -8,8 +8,13 @@ use sim::{ActorId, Simulation};
 #[test]
 fn a_partition_drops_messages_on_arrival() {
     // A partition applies at arrival time, regardless of when the message was sent.
-    let run =
-        puppets(&["0s say n1 n2 a", "5ms cut n1 | n2", "12ms say n1 n2 b", "15ms mend", "30ms say n1 n2 c"]);
+    let run = puppets(&[
+        "0s say n1 n2 a",
+        "5ms partition n1 | n2",
+        "12ms say n1 n2 b",
+        "15ms mend",
+        "30ms say n1 n2 c",
+    ]);
     assert_eq!(run.seen(2), ["22 n1 b", "40 n1 c"]);
     assert_eq!(run.ends(), ["blocked by a partition", "delivered", "delivered"]);
     assert_eq!(run.trace.timeline.arrows.first().unwrap().ended, ms(10));
@@ -18,14 +23,15 @@ fn a_partition_drops_messages_on_arrival() {
 #[test]
 fn a_cut_separates_its_groups_and_nothing_else() {
     let run = puppets(&[
-        "0s cut n1 n2 | n3",
+        "0s partition n1 n2 | n3",
         "0s say n1 n2 a",
         "0s say n1 n3 b",
         "0s say n3 n2 c",
         "0s say n4 n3 d",
     ]);
     assert_eq!((run.seen(2), run.seen(3)), (vec!["10 n1 a".to_owned()], vec!["10 n4 d".to_owned()]));
-    let alone = puppets(&["0s cut n1", "0s say n1 n2 a", "0s say n3 n1 b", "0s ask c1 x", "0s say n2 n3 c"]);
+    let alone =
+        puppets(&["0s partition n1", "0s say n1 n2 a", "0s say n3 n1 b", "0s ask c1 x", "0s say n2 n3 c"]);
     assert_eq!(
         (alone.seen(1), alone.seen(2), alone.seen(3)),
         (vec!["10 c1 x".to_owned()], Vec::<String>::new(), vec!["10 n2 c".to_owned()])
@@ -34,28 +40,29 @@ fn a_cut_separates_its_groups_and_nothing_else() {
 
 #[test]
 fn a_cut_one_way_leaves_the_other_way_open() {
-    let run = puppets(&["0s cut n1→n2 for 100ms", "0s say n1 n2 a", "0s say n2 n1 b", "100ms say n1 n2 c"]);
+    let run =
+        puppets(&["0s partition n1→n2 for 100ms", "0s say n1 n2 a", "0s say n2 n1 b", "100ms say n1 n2 c"]);
     assert_eq!((run.seen(1), run.seen(2)), (vec!["10 n2 b".to_owned()], vec!["110 n1 c".to_owned()]));
 }
 
 #[test]
 fn a_cut_never_parts_a_node_from_itself() {
-    let run = puppets(&["0s cut n1 → n1 n2", "0s say n1 n1 a", "0s say n1 n2 b"]);
+    let run = puppets(&["0s partition n1 → n1 n2", "0s say n1 n1 a", "0s say n1 n2 b"]);
     assert_eq!((run.seen(1), run.seen(2)), (vec!["0 n1 a".to_owned()], vec![]));
 }
 
 #[test]
 fn a_cut_ends_after_its_span_and_others_stay() {
     let run = puppets(&[
-        "0s cut n1 | n2 for 50ms",
-        "0s cut n1 | n2 n3",
+        "0s partition n1 | n2 for 50ms",
+        "0s partition n1 | n2 n3",
         "60ms say n1 n2 a",
-        "80ms mend n1 | n2 n3",
+        "80ms reconnect n1 | n2 n3",
         "80ms say n1 n2 b",
-        "90ms mend n1 | n4",
+        "90ms reconnect n1 | n4",
     ]);
     assert_eq!(run.seen(2), ["90 n1 b"]);
-    assert_eq!(run.idle_commands(), ["mend n1 | n4"]);
+    assert_eq!(run.idle_commands(), ["reconnect n1 | n4"]);
 }
 
 #[test]
@@ -85,12 +92,12 @@ fn one_message_is_dropped_delayed_doubled_bent_or_delivered_early() {
         "2ms delay n1→n2 say #2 by 20ms",
         "3ms deliver n1→n2 cry",
         "4ms duplicate n1→n2 say",
-        "5ms bend n1→n2 say shout",
+        "5ms tamper n1→n2 say shout",
         "6ms drop n3→n2",
-        "7ms bend n1→n2 cry shout",
+        "7ms tamper n1→n2 cry shout",
     ]);
     assert_eq!(run.seen(2), ["3 n1 d", "10 n1 A", "11 n1 a", "30 n1 c"]);
-    assert_eq!(run.idle_commands(), ["drop n3→n2", "bend n1→n2 cry shout"]);
+    assert_eq!(run.idle_commands(), ["drop n3→n2", "tamper n1→n2 cry shout"]);
 }
 
 #[test]
@@ -174,7 +181,7 @@ fn bandwidth_makes_messages_queue() {
 #[test]
 fn a_byzantine_node_tampers_until_its_fault_ends() {
     let run = puppets(&[
-        "0s lie n1 shout to n2 for 50ms",
+        "0s byzantine n1 shout to n2 for 50ms",
         "0s say n1 n2 a",
         "0s cry n1 n2 b",
         "0s say n1 n3 c",
@@ -186,16 +193,21 @@ fn a_byzantine_node_tampers_until_its_fault_ends() {
 
 #[test]
 fn a_byzantine_node_can_withhold_messages() {
-    let run = puppets(&["0s lie n1 mute to n2", "0s say n1 n2 a", "0s cry n1 n2 b", "0s say n1 n3 c"]);
+    let run = puppets(&["0s byzantine n1 mute to n2", "0s say n1 n2 a", "0s cry n1 n2 b", "0s say n1 n3 c"]);
     assert_eq!((run.seen(2), run.seen(3)), (vec!["10 n1 b".to_owned()], vec!["10 n1 c".to_owned()]));
     assert_eq!(run.trace.timeline.arrows.len(), 2, "what is kept back never left");
 }
 
 #[test]
 fn a_byzantine_node_can_censor_a_client() {
-    let say =
-        ["0s say n1 n2 c1", "0s say n1 n2 c2", "0s say n1 n3 c1", "20ms lie n2 off", "20ms say n1 n2 c1"];
-    let run = puppets(&[&["0s lie n2 deaf to n3"][..], &say].concat());
+    let say = [
+        "0s say n1 n2 c1",
+        "0s say n1 n2 c2",
+        "0s say n1 n3 c1",
+        "20ms byzantine n2 off",
+        "20ms say n1 n2 c1",
+    ];
+    let run = puppets(&[&["0s byzantine n2 deaf to n3"][..], &say].concat());
     assert_eq!(run.seen(2), ["10 n1 c2", "30 n1 c1"], "where it names none, the first");
     assert_eq!(run.seen(3), ["10 n1 c1"]);
 }
@@ -203,7 +215,7 @@ fn a_byzantine_node_can_censor_a_client() {
 #[test]
 fn heal_mends_everything_or_only_what_it_names() {
     let broken = [
-        "0s cut n1 | n2 n3 n4",
+        "0s partition n1 | n2 n3 n4",
         "0s link all loss 100%",
         "0s pause n2",
         "0s crash n3",
@@ -233,8 +245,8 @@ fn heal_mends_everything_or_only_what_it_names() {
 #[test]
 fn every_chip_mends_what_it_shows() {
     let faults = [
-        "cut n1 | n2 n3 n4",
-        "cut n1→n3",
+        "partition n1 | n2 n3 n4",
+        "partition n1→n3",
         "pause n2",
         "slow n2 10x",
         "crash n3",
@@ -244,7 +256,7 @@ fn every_chip_mends_what_it_shows() {
         "disk n4 slow 5x",
         "disk n4 fail",
         "disk n4 full",
-        "lie n1 shout",
+        "byzantine n1 shout",
     ];
     for fault in faults {
         assert!(parse_command(fault).is_ok());

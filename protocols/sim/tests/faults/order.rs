@@ -26,13 +26,16 @@ fn a_command_is_ordered_within_its_instant() {
         let says = ["0s say n2 n1 a", "0s say n3 n1 b", "0s say n4 n1 c"];
         puppets(&[says[0], says[1], says[2], cut]).seen(1).len()
     };
-    assert_eq!([with("10ms crash n4"), with("10ms cut n1")], [3, 0]);
-    assert_eq!([with("10ms+1 cut n1"), with("10ms+2 cut n1"), with("10ms+3 cut n1")], [1, 2, 3]);
+    assert_eq!([with("10ms crash n4"), with("10ms partition n1")], [3, 0]);
+    assert_eq!(
+        [with("10ms+1 partition n1"), with("10ms+2 partition n1"), with("10ms+3 partition n1")],
+        [1, 2, 3]
+    );
 }
 
 #[test]
 fn a_switched_off_command_does_nothing() {
-    assert_eq!(puppets(&["off 0s cut n1", "0s say n1 n2 a"]).seen(2), ["10 n1 a"]);
+    assert_eq!(puppets(&["off 0s partition n1", "0s say n1 n2 a"]).seen(2), ["10 n1 a"]);
 }
 
 #[test]
@@ -174,12 +177,12 @@ fn commands_are_checked_against_the_lab() {
     };
     for fine in [
         "crash n5",
-        "cut n1 c1 | n2",
-        "mend n1 | n2",
+        "partition n1 c1 | n2",
+        "reconnect n1 | n2",
         "pause c1",
         "crash @eldest",
-        "lie n1 shout",
-        "lie n1 off",
+        "byzantine n1 shout",
+        "byzantine n1 off",
         "fire n1 bell",
         "set live=on",
         "say n1 n2 x",
@@ -192,7 +195,7 @@ fn commands_are_checked_against_the_lab() {
     }
     for (text, why) in [
         ("crash n6", "there is no node n6 (this run has n1 to n5)"),
-        ("cut n1 | n2 n9", "there is no node n9 (this run has n1 to n5)"),
+        ("partition n1 | n2 n9", "there is no node n9 (this run has n1 to n5)"),
         ("pause c2", "there is no client c2 (this run has only c1)"),
         ("drop n1→n7", "there is no node n7 (this run has n1 to n5)"),
         ("crash c1", "crash applies only to nodes, but c1 is a client"),
@@ -200,7 +203,7 @@ fn commands_are_checked_against_the_lab() {
         ("ask n1 x", "ask applies only to clients, but n1 is a node"),
         ("crash @eldst", "unknown role “eldst” (did you mean “eldest”?); this lab has eldest"),
         (
-            "lie n1 shuot",
+            "byzantine n1 shuot",
             "unknown Byzantine behaviour “shuot” (did you mean “shout”?); this lab has shout, mute, deaf",
         ),
         ("fire n1 drum", "unknown timer “drum”; this lab has bell, gong"),
@@ -241,7 +244,7 @@ fn a_big_cluster_of_spans_is_no_trouble() {
     let mut setup = setup::<Puppets>(
         1,
         &["nodes=200"],
-        &["0s cut n1", "0s say n1 n200 a", "1ms heal", "2ms say n1 n200 b"],
+        &["0s partition n1", "0s say n1 n200 a", "1ms heal", "2ms say n1 n200 b"],
     );
     setup.end = Time(Span::secs(1).0);
     let mut run = Run { world: World::<Puppets>::new(setup), trace: sim::Trace::default() };

@@ -35,8 +35,8 @@ fn a_site_alone_is_cut_from_clients_elsewhere_too() {
         let asked = puppets(&["0s site east n1", "0s site west n2 n3 n4 c1", cut, "0s ask c1 x"]);
         asked.seen(1)
     };
-    assert_eq!(cut("0s cut east"), Vec::<String>::new());
-    assert_eq!(cut("0s cut n1"), ["10 c1 x"]);
+    assert_eq!(cut("0s partition east"), Vec::<String>::new());
+    assert_eq!(cut("0s partition n1"), ["10 c1 x"]);
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn a_view_says_where_everybody_is_and_calls_what_is_broken_by_its_site() {
         "0s site east n1 n2",
         "0s site west n3 n4",
         "0s apart east west 30ms",
-        "1ms cut east | west",
+        "1ms partition east | west",
         "2ms link east→west loss 10%",
         "3ms hold n1→n3",
     ]);
@@ -66,7 +66,7 @@ fn a_view_says_where_everybody_is_and_calls_what_is_broken_by_its_site() {
     let chips: Vec<(&str, String)> =
         view.broken.iter().map(|broken| (&*broken.text, broken.mend.to_string())).collect();
     let expected = [
-        ("east | west", "mend east | west"),
+        ("east | west", "reconnect east | west"),
         ("east→west: 10% loss", "link east→west ok"),
         ("n1→n3: held", "release n1→n3"),
     ];
@@ -84,7 +84,7 @@ fn commands_that_find_nothing_to_do_say_why() {
         "4ms crash n3",
         "5ms restart n4",
         "6ms resume n4",
-        "7ms mend",
+        "7ms reconnect",
         "8ms crash @eldest in west",
         "9ms crash n1",
         "10ms crash n2",
@@ -92,7 +92,7 @@ fn commands_that_find_nothing_to_do_say_why() {
         "12ms say n1 n2 x",
         "13ms fire n4 gong",
         "14ms drop n4→n1",
-        "15ms cut n4 | north",
+        "15ms partition n4 | north",
         "16ms site east n1 n2",
         "17ms heal north",
     ]);
@@ -112,13 +112,13 @@ fn commands_that_find_nothing_to_do_say_why() {
             "crash n3: n3 was down",
             "restart n4: n4 was running",
             "resume n4: n4 was not paused",
-            "mend: there was no partition",
+            "reconnect: there was no partition",
             "crash @eldest in west: there was no eldest at site west at that time",
             "restart @eldest in east: a crashed node has no role, so use its ID, as in “restart n1”",
             "say n1 n2 x: n1 was down",
             "fire n4 gong: n4 had no gong timer running",
             "drop n4→n1: there was no such message",
-            "cut n4 | north: there was no site called north at that time",
+            "partition n4 | north: there was no site called north at that time",
             "site east n1 n2: those nodes were already at site east",
             "heal north: there was no site called north at that time",
         ]
@@ -134,10 +134,10 @@ fn an_unknown_site_is_rejected_in_a_typed_command() {
         let found = validate_command_in_run::<Puppets>(&parse_command(text).unwrap(), &parameters, run);
         found.map_or_else(|wrong| wrong.to_string(), |()| "fine".to_owned())
     };
-    assert_eq!(told(&run, "cut east | west"), "fine");
+    assert_eq!(told(&run, "partition east | west"), "fine");
     assert_eq!(told(&run, "say n1 n2 @eldest in east"), "fine");
     assert_eq!(
-        told(&run, "cut east | wets"),
+        told(&run, "partition east | wets"),
         "unknown name “wets” (did you mean “west”?). Use a node (n1), a client (c1), a role (@leader) or a site \
          (this lab has east, west)"
     );
@@ -182,9 +182,9 @@ proptest! {
         };
         let (east, west) = (named(1, split), named(split + 1, 10));
         let template = [
-            "cut EAST | WEST for 150ms",
-            "cut EAST",
-            "cut EAST → WEST",
+            "partition EAST | WEST for 150ms",
+            "partition EAST",
+            "partition EAST → WEST",
             "crash EACH keep 0",
             "pause EACH for 90ms",
             "slow EACH 10x",
@@ -192,7 +192,7 @@ proptest! {
             "heal EAST",
         ][which];
         let places = [format!("1ms site east {}", east.join(" ")), format!("1ms site west {}", west.join(" "))];
-        let before = "50ms cut n1 n10 | n5";
+        let before = "50ms partition n1 n10 | n5";
         let by_site = template.replace("EAST", "east").replace("WEST", "west").replace("EACH", "east");
         let by_name = template.replace("EAST", &east.join(" ")).replace("WEST", &west.join(" "));
         let by_name = match by_name.contains("EACH") {

@@ -16,7 +16,7 @@ pub struct Settings {
     #[common]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[derived]

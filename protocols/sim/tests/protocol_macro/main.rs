@@ -36,7 +36,7 @@ fn a_minimal_lab_runs_and_its_reads_can_be_stale() {
         read.output.to_vec()
     };
     assert_eq!(first_read(&[]), [Value::Int(1)]);
-    assert_eq!(first_read(&["0s cut n1 | n2"]), [Value::Int(0)]);
+    assert_eq!(first_read(&["0s partition n1 | n2"]), [Value::Int(0)]);
 }
 
 #[test]

@@ -6,7 +6,7 @@ use sim::trace::timeline_data::Value;
 use sim::{Lab, Parameters, Simulation};
 
 /// The backup misses every write, so a read from it returns nil.
-const PARTITION: &str = "0s cut n1 | n2";
+const PARTITION: &str = "0s partition n1 | n2";
 
 /// The results of the reads at 200, 400 and 600 ms.
 fn reads(run: Run<Extended>) -> Vec<Value> {

@@ -211,7 +211,7 @@ fn honest_nodes_all_commit() {
 
 #[test]
 fn one_liar_cannot_make_them_disagree_and_with_smaller_quorums_it_can() {
-    let lie = ["0s lie n1 equivocate", "1ms request n1"];
+    let lie = ["0s byzantine n1 equivocate", "1ms request n1"];
     assert!(run("quorum=3", &lie).world.standings()[0].broken.is_none());
     let broken = run("quorum=2", &lie);
     assert!(broken.world.standings()[0].broken.is_some());
@@ -220,7 +220,7 @@ fn one_liar_cannot_make_them_disagree_and_with_smaller_quorums_it_can() {
 
 #[test]
 fn a_backup_that_lies_or_is_silent_stops_nothing() {
-    for fault in ["0s lie n3 equivocate", "0s crash n4"] {
+    for fault in ["0s byzantine n3 equivocate", "0s crash n4"] {
         let run = run("quorum=3", &[fault, "1ms request n1"]);
         assert!(run.idle_commands().is_empty(), "{fault} found nothing to do");
         assert!(run.trace.facts.iter().filter(|fact| fact.name == "committed").count() >= 3, "{fault}");

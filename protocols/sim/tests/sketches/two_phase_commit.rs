@@ -175,7 +175,8 @@ fn a_coordinator_gone_before_its_decision_blocks_all_who_voted_yes() {
 #[test]
 fn a_decision_on_disk_survives_and_reaches_who_missed_it() {
     // The decision is durable at 12 ms but never reaches n3, which keeps asking for it.
-    let commands = ["0s commit n1", "11ms cut n1→n3", "13ms crash n1", "200ms restart n1", "300ms mend"];
+    let commands =
+        ["0s commit n1", "11ms partition n1→n3", "13ms crash n1", "200ms restart n1", "300ms mend"];
     let run: Run<Commit> = Run::new(&[], &commands).after(1_000);
     assert_eq!(phases(&run), [Some(Phase::Committed); 3]);
 }

@@ -295,7 +295,7 @@ fn command_list_can_be_edited(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on("Add a command")?;
     page.click_on("Command")?;
     page.press_key("End", 0)?;
-    page.type_text("cut n2")?;
+    page.type_text("partition n2")?;
     page.wait_two_frames()?;
     page.click_on("Apply")?;
     page.wait_until_app_state_satisfies("s.broken.some((b) => b.includes('n2') && b.includes(' | '))")?;

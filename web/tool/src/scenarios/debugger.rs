@@ -79,9 +79,9 @@ fn traces_wrong_responses(env: &TestEnvironment<'_>) -> Result<()> {
         "for": "2s",
         "set": { "workload": "lin-kv", "latency_min": "20ms", "latency_max": "20ms", "load": "off", "services": "off" },
         "at": [
-            "10ms fire n1 own",
+            "10ms fire n1 timer",
             "150ms partition n1 | n2 n3",
-            "200ms fire n2 own",
+            "200ms fire n2 timer",
             "300ms write c2 0 7",
             "450ms read c1 0",
             "500ms reconnect",

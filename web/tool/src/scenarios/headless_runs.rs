@@ -96,7 +96,7 @@ fn validates_run_requests(env: &TestEnvironment<'_>) -> Result<()> {
     let page = env.open_app(EmulatedScreen::DESKTOP, "")?;
     let as_text = page.eval_js(r#"JSON.parse(window.potholes.run('{"lab":"raft","seed":7,"for":"2s"}'))"#)?;
     let as_object = page.eval_js(r#"window.potholes.run({ lab: 'raft', seed: 7, for: '2s' })"#)?;
-    ensure(as_text == as_object && as_text["schema"] == json!(1), || format!("{as_text} or {as_object}"))?;
+    ensure(as_text == as_object && as_text["schema"] == json!(2), || format!("{as_text} or {as_object}"))?;
     for wrong in [
         "''",
         "'{'",
@@ -119,7 +119,7 @@ fn validates_run_requests(env: &TestEnvironment<'_>) -> Result<()> {
             "(() => {{ const a = window.potholes.run({wrong}); return typeof a === 'string' ? JSON.parse(a) : a }})()"
         ))?;
         let told = answer["error"].as_str().is_some_and(|told| told.len() > 10);
-        ensure(told && answer["schema"] == json!(1), || format!("run({wrong}) answers {answer}"))?;
+        ensure(told && answer["schema"] == json!(2), || format!("run({wrong}) answers {answer}"))?;
     }
     let nowhere = page.eval_js(
         "[window.potholes.locate(''), window.potholes.locate('Nobody'), window.potholes.locate()]",

@@ -54,8 +54,8 @@ pub const SCENARIOS: [BrowserTestScenario; 6] = [
 /// injected bug (`ack_before_fsync`) and a crash lose an acknowledged write.
 pub(super) const JS_TO_GET_FAILURE_LINK: &str = "window.potholes.run({ lab: 'raft', seed: 3, for: '5400ms', \
     set: { nodes: 3, load: 'off', ack_before_fsync: 'on' }, \
-    at: ['1s cut n2 for 1.5s', '1s disk n1 slow 100x', '2s put c1 list=tea', '2.3s crash n1 keep 0', \
-         '2.5s restart n1', '2.6s cut n3', '5s get c2 list'] }).link";
+    at: ['1s partition n2 for 1.5s', '1s disk n1 slow 100x', '2s put c1 list=tea', '2.3s crash n1 keep 0', \
+         '2.5s restart n1', '2.6s partition n3', '5s get c2 list'] }).link";
 
 /// A script that records the time of every later update to the page's URL in the array `window.writes`, in milliseconds.
 const JS_TO_RECORD_URL_UPDATES: &str = "(() => { const write = history.replaceState.bind(history); window.writes = []; \

@@ -194,7 +194,8 @@ fn isolate_leader_by_dragging(page: &Page) -> Result<()> {
     page.drag(&partition_drag_endpoints(page)?)?;
     page.wait_until_app_state_satisfies(FIND_ACTIVE_PARTITION_JS)?;
     let state = page.app_state()?;
-    let cuts = scheduled_command_texts(&state).iter().filter(|command| command.starts_with("cut")).count();
+    let cuts =
+        scheduled_command_texts(&state).iter().filter(|command| command.starts_with("partition")).count();
     ensure(cuts >= 1, || format!("no cut among {:?}", scheduled_command_texts(&state)))
 }
 

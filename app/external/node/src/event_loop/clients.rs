@@ -209,7 +209,6 @@ impl EventLoop<'_> {
         };
         let (answer, flaw) =
             worker.workload_client.interpret(&pending.request, body).unwrap_or_else(|error| {
-                let error = workload::stable_error_to_display_text(&error);
                 let sentence = format!("sent a client an invalid response: {error}");
                 self.record_finding("answer", Some(from), sentence, Some(truncated_body(body)));
                 (MaelstromClient::malformed_outcome(), None)

@@ -102,7 +102,7 @@ fn simulate(test: &mut Test, out: &mut Console<'_>) -> RunExecution {
 }
 
 fn has_node_failed(execution: &RunExecution) -> bool {
-    execution.trace().violations.iter().any(|it| it.invariant == Invariant::NoProgramError as usize)
+    execution.trace().violations.iter().any(|it| it.invariant == Invariant::NoProgramErrors as usize)
 }
 
 fn exit_code(run: &Run, finished: &FinishedRun, out: &mut Console<'_>) -> u8 {

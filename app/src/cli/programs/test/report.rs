@@ -48,7 +48,7 @@ pub(super) fn print_list(session: &Session, args: &TestArgs, out: &mut Console<'
     if args.json {
         let describe = |test: &NamedTest| json!({ "name": test.name, "sentence": test.sentence, "max_points": points_json(test.points), "needs": test.needs, "description": test.describe() });
         let tests = Vec::from_iter(session.selected.iter().map(describe));
-        return out.print_json(&json!({ "schema": 1, "assignment": session.title, "tests": tests }));
+        return out.print_json(&json!({ "schema": ::run::report::JSON_SCHEMA_VERSION, "assignment": session.title, "tests": tests }));
     }
     let (mut lines, width) = (Vec::new(), name_width(session));
     for test in &session.selected {
@@ -211,7 +211,7 @@ fn document(session: &Session) -> Value {
     };
     let (earned, possible) = points(session);
     json!({
-        "schema": 1,
+        "schema": ::run::report::JSON_SCHEMA_VERSION,
         "assignment": session.title,
         "tests": Vec::from_iter(session.finished.iter().map(test)),
         "summary": Value::from_iter(counts(session).map(|(what, count)| (json_name(what), count))),

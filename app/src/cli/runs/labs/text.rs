@@ -6,12 +6,10 @@ use console::Table;
 use lessons::condition::ObservedProtocolNames;
 use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::{FaultClass, GuaranteeClaim, InvariantMode};
-use sim::names::{DisplayNames, Name, NameKind};
+use sim::names::{Name, NameKind};
 use sim::rules::RuleCard;
 use sim::whiteboard::Panel;
 use sim::{Lab, Parameters};
-
-use crate::cli::wording;
 
 /// Descriptions are wrapped at this many characters, not counting their indentation.
 const WRAP_WIDTH_CHARS: usize = 94;
@@ -20,7 +18,7 @@ const WRAP_WIDTH_CHARS: usize = 94;
 /// and rules, and the names of its roles, timers, messages and so on.
 pub(super) fn format_lab(lab: &dyn Lab, observed: &ObservedProtocolNames, panels: &[Panel]) -> String {
     let about = lab.about();
-    let defaults = Parameters::defaults(lab.parameters()).with_name_aliases(lab.names());
+    let defaults = Parameters::defaults(lab.parameters()).with_names(lab.names());
     let claims = lab.claims(&defaults);
     let separator = if about.subtitle.is_empty() { "" } else { ": " };
     let mut lines = vec![format!("{}{separator}{}", about.title, about.subtitle)];
@@ -36,7 +34,7 @@ pub(super) fn format_lab(lab: &dyn Lab, observed: &ObservedProtocolNames, panels
         let marks = ["  - "].into_iter().chain(std::iter::repeat("    "));
         lines.extend(marks.zip(wrap_text(difference)).map(|(mark, line)| format!("{mark}{line}")));
     }
-    settings_table(lab, &defaults).append_to(&mut lines, "Settings (change with --set NAME=VALUE)");
+    settings_table(lab).append_to(&mut lines, "Settings (change with --set NAME=VALUE)");
     planted_bugs_table(lab).append_to(&mut lines, "Potholes (planted bugs; enable with --set)");
 
     let common_faults = most_common_tolerated_faults(&claims);
@@ -44,16 +42,14 @@ pub(super) fn format_lab(lab: &dyn Lab, observed: &ObservedProtocolNames, panels
     if !common_faults.is_empty() {
         lines.push("\nFaults tolerated with the default settings (exceptions are noted above)".to_owned());
         lines.extend(
-            wrap_text(&capitalized(&format_faults(lab.names(), common_faults)))
-                .iter()
-                .map(|line| format!("  {line}")),
+            wrap_text(&capitalized(&format_faults(common_faults))).iter().map(|line| format!("  {line}")),
         );
     }
     coverage_goals_table(lab).append_to(&mut lines, "Coverage goals (situations that a sweep should reach)");
     commands_table(lab).append_to(&mut lines, "Lab commands (schedule with --at)");
     metric_definitions_table(lab).append_to(&mut lines, "Measures");
 
-    rules_table(lab, &card).append_to(&mut lines, "Rules (with the lines that each planted bug changes)");
+    rules_table(&card).append_to(&mut lines, "Rules (with the lines that each planted bug changes)");
 
     let all = |kind| super::lab_vocabulary_of_kind(lab, observed, kind);
     for (kind, ids, heading) in [
@@ -70,7 +66,7 @@ pub(super) fn format_lab(lab: &dyn Lab, observed: &ObservedProtocolNames, panels
     ] {
         let mut table = Table::new();
         for id in ids {
-            table.add_row([lab.names().alias_or_id(kind, id), &lab.names().title(kind, id)]);
+            table.add_row([id, &lab.names().title(kind, id)]);
         }
         table.append_to(&mut lines, heading);
     }
@@ -88,7 +84,7 @@ fn panels_table(panels: &[Panel]) -> Table {
     table
 }
 
-fn rules_table(lab: &dyn Lab, card: &RuleCard) -> Table {
+fn rules_table(card: &RuleCard) -> Table {
     let mut table = Table::new();
     for rule in &card.rules {
         let section = if rule.citation_section.is_empty() {
@@ -107,26 +103,23 @@ fn rules_table(lab: &dyn Lab, card: &RuleCard) -> Table {
                 } else {
                     change.buggy_line.trim_start()
                 };
-                table.add_row([&*format!(
-                    "      with {}=on: {buggy}",
-                    lab.names().alias_or_id(NameKind::Setting, &change.pothole_id)
-                )]);
+                table.add_row([&*format!("      with {}=on: {buggy}", change.pothole_id)]);
             }
         }
     }
     table
 }
 
-fn settings_table(lab: &dyn Lab, defaults: &Parameters) -> Table {
+fn settings_table(lab: &dyn Lab) -> Table {
     let names = lab.names();
     let mut table = Table::new();
     for setting in lab.parameters().iter().filter(|setting| !setting.pothole) {
         let default = setting.format_value(setting.default);
-        let range = format!("{} {}", defaults.describe_range(setting), setting.unit);
+        let range = format!("{} {}", setting.describe_range(), setting.unit);
         table.add_row([
             &*names.title(NameKind::Setting, setting.id),
-            names.alias_or_id(NameKind::Setting, setting.id),
-            &format!("{} [default: {}]", range.trim_end(), names.choice_alias_or_id(setting.id, &default)),
+            setting.id,
+            &format!("{} [default: {}]", range.trim_end(), default),
         ]);
         add_paragraph(&mut table, setting.doc);
         if let Some(counterpart) =
@@ -142,7 +135,7 @@ fn settings_table(lab: &dyn Lab, defaults: &Parameters) -> Table {
 fn planted_bugs_table(lab: &dyn Lab) -> Table {
     let mut table = Table::new();
     for pothole in lab.potholes() {
-        table.add_row([pothole.title, &lab.names().format_setting_with_aliases(pothole.set)]);
+        table.add_row([pothole.title, &pothole.set.to_owned()]);
         if let Some(setting) =
             lab.parameters().iter().find(|setting| setting.pothole && setting.id == pothole.id)
         {
@@ -179,7 +172,7 @@ fn guarantee_table(lab: &dyn Lab, claims: &[GuaranteeClaim], common_faults: &[Fa
         let name = guarantees::describe_guarantee(lab, id);
         table.add_row([
             name.title.into_owned(),
-            wording::guarantee_cli_name(lab, id),
+            id.to_owned(),
             format!("violation: {}", name.violation_name),
         ]);
         add_paragraph(&mut table, name.definition);
@@ -196,20 +189,20 @@ fn guarantee_table(lab: &dyn Lab, claims: &[GuaranteeClaim], common_faults: &[Fa
             vec![("Does not tolerate", &missing[..]), ("Also tolerates", &extra[..])]
         };
         for (label, list) in differences.into_iter().filter(|(_, list)| !list.is_empty()) {
-            add_paragraph(&mut table, &format!("{label}: {}", format_faults(lab.names(), list)));
+            add_paragraph(&mut table, &format!("{label}: {}", format_faults(list)));
         }
     }
     table
 }
 
-fn format_faults(names: DisplayNames, faults: &[FaultClass]) -> String {
+fn format_faults(faults: &[FaultClass]) -> String {
     let describe = |fault: &FaultClass| match fault {
         FaultClass::Loss => "message loss".to_owned(),
         FaultClass::Duplication => "message duplication".to_owned(),
         FaultClass::Reordering => "message reordering".to_owned(),
         FaultClass::Delay => "message delay".to_owned(),
-        FaultClass::Verb(command) => {
-            format!("`{}`", names.reformat_with_aliases(&command.replace("{node}", "n1")))
+        FaultClass::Verb { text: command, .. } => {
+            format!("`{}`", command.replace("{node}", "n1"))
         }
         other => api::fault_class_name(other),
     };
@@ -221,7 +214,7 @@ fn coverage_goals_table(lab: &dyn Lab) -> Table {
     for goal in lab.invariants().iter().filter(|invariant| invariant.mode == InvariantMode::Sometimes) {
         table.add_row([
             guarantees::describe_guarantee(lab, goal.name).title.into_owned(),
-            wording::guarantee_cli_name(lab, goal.name),
+            goal.name.to_owned(),
         ]);
     }
     table
@@ -241,11 +234,7 @@ fn metric_definitions_table(lab: &dyn Lab) -> Table {
     let mut table = Table::new();
     for measure in lab.measures() {
         let title = names.title(NameKind::Measure, measure.id);
-        table.add_row([
-            &*title,
-            names.alias_or_id(NameKind::Measure, measure.id),
-            actions::number_format::spell_out_rate_unit(measure.unit),
-        ]);
+        table.add_row([&*title, measure.id, actions::number_format::spell_out_rate_unit(measure.unit)]);
         add_paragraph(&mut table, measure.doc);
     }
     table

@@ -13,7 +13,7 @@ const MAX_EXCERPT_LINES: usize = 20;
 
 fn printed_lines(trace: &Trace) -> impl Iterator<Item = (Time, ActorId, &str)> {
     trace.facts.iter().filter_map(|record| match record.downcast()? {
-        yours::Fact::Says { text, .. } => Some((record.at, record.actor, &**text)),
+        yours::Fact::Logs { text, .. } => Some((record.at, record.actor, &**text)),
         _ => None,
     })
 }

@@ -154,18 +154,14 @@ pub(super) fn format_report(
     notes.append_to(&mut lines, "Notes");
     let mut ignored = Table::new();
     for idle in &report.nothing_to_do {
-        ignored.add_row([
-            idle.at.clone(),
-            names.reformat_with_aliases(&idle.command),
-            punctuate_as_sentence(&idle.why),
-        ]);
+        ignored.add_row([idle.at.clone(), idle.command.to_string(), punctuate_as_sentence(&idle.why)]);
     }
     ignored.append_to(&mut lines, "Commands that had no effect");
     let mut incomplete = Table::new();
     for command in &document.incomplete_commands {
         incomplete.add_row([
             command.issued.at.clone(),
-            names.reformat_with_aliases(&command.issued.command),
+            command.issued.command.to_string(),
             format!("It {}.", command.describe()),
         ]);
     }
@@ -266,7 +262,7 @@ fn guarantee_table(lab: &dyn Lab, guarantees: &[&GuaranteeOutcome<'_>], has_reas
             outcome.status_label(),
             &guarantees::describe_violated(lab, outcome.id, outcome.violation.map_or("", |(_, how)| how))
                 .title,
-            &wording::guarantee_cli_name(lab, outcome.id),
+            outcome.id,
         ]);
         outcome.violation.iter().for_each(|(_, how)| table.add_detail_line(punctuate_as_sentence(how)));
         outcome
@@ -318,7 +314,7 @@ fn metric_values_table(lab: &dyn Lab, report: &RunReport) -> Table {
         let title = names.title(NameKind::Measure, id);
         table.add_row([
             &*title,
-            names.alias_or_id(NameKind::Measure, id),
+            id,
             &wording::format_metric_value(*value),
             actions::number_format::spell_out_rate_unit(measure.unit),
         ]);

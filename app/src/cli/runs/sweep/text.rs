@@ -32,7 +32,7 @@ pub(super) fn format_violations(lab: &dyn Lab, violations: &[&SweepViolationReco
             Some((title, _)) => table.add_row([title]),
             None => table.add_row([
                 guarantees::describe_violated(lab, id, &violation.sentence).title.into_owned(),
-                wording::guarantee_cli_name(lab, id),
+                (*id).to_owned(),
             ]),
         }
         table.add_detail_line(punctuate_as_sentence(&violation.sentence));
@@ -116,7 +116,7 @@ fn metric_summary_table(lab: &dyn Lab, summary: &SweepSummary) -> Table {
     for (measure, spread) in measures {
         table.add_row([
             &*names.title(NameKind::Measure, measure.id),
-            names.alias_or_id(NameKind::Measure, measure.id),
+            measure.id,
             &format_metric_value(spread.p50),
             &spread.worst_one_percent_threshold().map(format_metric_value).unwrap_or_default(),
             &format_metric_value(spread.worst_value()),

@@ -65,7 +65,7 @@ pub(super) fn outline(playback: &Playback, until: RunPosition, missed: Option<Qu
     for (timed, mark) in faults.into_iter().filter(|(_, mark)| mark.at <= until).take(MAX_FAULTS) {
         let clause = format!("at {}, {}", mark.at, mark.describe(lab.names()));
         let Some(step) = step((mark.event, clause), true) else { continue };
-        summary.faults.push((step.moment, timed.clone(), lab.names().format_with_aliases(&timed.command)));
+        summary.faults.push((step.moment, timed.clone(), timed.command.to_string()));
         summary.chapters.push(step);
     }
     let since = if summary.chapters.is_empty() && rises.is_none() { until } else { time_of(start) };
@@ -216,7 +216,7 @@ mod tests {
             run::Run::parse(&format!("potholes 1\n{}", run.replace("; ", "\n")), catalog::LABS).unwrap().run;
         let (end, mut playback) = (RunPosition::end_of(run.end), Playback::new(run));
         playback.jump_to(end);
-        let measure = playback.lab().names().id_for_alias(NameKind::Measure, measure);
+        let measure = playback.lab().names().current_id(NameKind::Measure, measure);
         let index = playback.lab().measures().iter().position(|it| it.id == measure).unwrap();
         String::from_iter(
             outline(&playback, end, Some(Quantity::Measure(index)))

@@ -315,3 +315,22 @@ fn a_short_address_waits_for_the_download_and_an_unknown_one_is_refused() {
     state.tick(0.0);
     assert_eq!(open(&state).definition().title, "Two bullies");
 }
+
+#[test]
+fn work_that_was_saved_under_former_names_continues() {
+    let puzzle = "---\ntitle: P\nlab: raft nodes=3 leader_stickiness=off\nat: 1s partition n1\nfor: 2s\ngoal: down(n2)\n---\n";
+    let mut state = started(puzzle);
+
+    // This is what release 25c1b36 stored.
+    let start = digest(&Some(("raft", 1u64, vec!["nodes=3", "sticky=off"], vec!["1s cut n1"])));
+    let run = "potholes 1\nlab raft\nset nodes=3\nset sticky=off\nfor 2s\nat 1s cut n1\nat 1.5s mend\n";
+    let choices = Choices { run: Some(run.to_owned()), ..Choices::default() };
+    let work = Work { start, shown: RunPosition::START, choices, key_id: None };
+    let key = open(&state).work_key();
+    state = State::at_welcome_screen(SavedState::default());
+    state.saved.store_text(&key, serde_json::to_string(&work).unwrap());
+
+    open_in(&mut state, puzzle);
+    let commands = state.playback.run().commands.iter().map(|timed| timed.command.to_string());
+    assert_eq!(Vec::from_iter(commands), ["partition n1", "reconnect"]);
+}

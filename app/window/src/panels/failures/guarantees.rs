@@ -12,7 +12,6 @@ use run::verdict::guarantees::{self, GuaranteeDescription};
 use run::{Playback, ViolationCause};
 use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::{Invariant, InvariantMode, InvariantStatus, Pothole};
-use sim::names::NameKind;
 use sim::{EventId, Lab, Time};
 
 /// The indent of the text under a guarantee's name, in points. It aligns the text with the name.
@@ -218,7 +217,7 @@ pub(super) fn show_guarantee_list(ui: &mut Ui, playback: &Playback, actions: &mu
         }
         ui.scope(|ui| {
             ui.spacing_mut().item_spacing.y = 0.0;
-            show_guarantee_row(ui, playback.lab(), row, actions);
+            show_guarantee_row(ui, row, actions);
             if !row.why_not_guaranteed.is_empty() && row.why_not_guaranteed != reason {
                 widgets::indented_label(
                     ui,
@@ -233,10 +232,8 @@ pub(super) fn show_guarantee_list(ui: &mut Ui, playback: &Playback, actions: &mu
     show_coverage_goals(ui, playback);
 }
 
-fn show_guarantee_row(ui: &mut Ui, lab: &dyn Lab, row: &GuaranteeRow, actions: &mut Vec<Action>) {
-    let name = row
-        .show_name_and_status(ui)
-        .on_hover_text(format!("ID: {}", lab.names().alias_or_id(NameKind::Guarantee, row.id)));
+fn show_guarantee_row(ui: &mut Ui, row: &GuaranteeRow, actions: &mut Vec<Action>) {
+    let name = row.show_name_and_status(ui).on_hover_text(format!("ID: {}", row.id));
     if !row.description.definition.is_empty() {
         widgets::indented_label(ui, DETAIL_INDENT, theme::secondary_text(ui, row.description.definition));
     }

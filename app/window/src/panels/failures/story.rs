@@ -66,11 +66,7 @@ pub(super) fn show_steps(ui: &mut Ui, state: &State, builder: &StoryBuilder, act
             }
             None => widgets::numbered_step_row(ui, index + 1, is_current, &text),
         };
-        let names = playback.lab().names();
-        let commands = step
-            .faults
-            .iter()
-            .map(|timed| format!("\nCommand: {}", names.format_with_aliases(&timed.command)));
+        let commands = step.faults.iter().map(|timed| format!("\nCommand: {}", timed.command));
         if row.on_hover_text(format!("Jump to {}{}", step.moment.at, commands.collect::<String>())).clicked()
         {
             match story.smaller_run {

@@ -419,7 +419,7 @@ fn show_failing_run(
         widgets::indented_label(
             ui,
             widgets::TIME_COLUMN_WIDTH,
-            theme::mono_text(names.format_with_aliases(&timed.command)).color(theme::palette(ui).soft),
+            theme::mono_text(timed.command.to_string()).color(theme::palette(ui).soft),
         );
     }
     let violated = format!("“{}” is violated", goal_title_and_definition(run.lab(), violation.goal).0);
@@ -455,10 +455,9 @@ fn branch_index_before_search(playback: &Playback) -> Option<usize> {
 /// Lists the settings that a search started from, because the open run may be a failure that has others.
 fn describe_settings(run: &Run) -> String {
     let changed = run.parameters.non_default_assignments();
-    let aliased = changed.iter().map(|setting| run.lab().names().format_setting_with_aliases(setting));
     match changed.is_empty() {
         true => "The search started from the default settings.".to_owned(),
-        false => format!("The search started from {}.", join_as_prose_list(aliased)),
+        false => format!("The search started from {}.", join_as_prose_list(&changed)),
     }
 }
 

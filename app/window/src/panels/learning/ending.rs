@@ -79,10 +79,10 @@ fn link_for_suggested_next_activity(entry: &str, own_id: &str) -> Option<(String
             continue;
         }
         let (id, value) = assignment.split_once('=')?;
-        let id = lab.names().id_for_alias(sim::names::NameKind::Setting, id);
+        let id = lab.names().current_id(sim::names::NameKind::Setting, id);
         let pothole = lab.potholes().iter().find(|pothole| pothole.id == id);
         let said = pothole.map_or_else(
-            || lab.names().setting_heading(id, lab.names().choice_id_for_alias(id, value)),
+            || lab.names().setting_heading(id, lab.names().current_choice(id, value)),
             |pothole| pothole.title.to_owned(),
         );
         set.push(said);

@@ -5,7 +5,6 @@ use actions::number_format::format_number;
 use actions::{Action, CustomFigureForm, FigureChoice, FiguresAction};
 use drawing::canvas::labels::LabelCache;
 use drawing::plot::chart::{Chart, ChartAxis, Series, SeriesInterpolation};
-use drawing::plot::titles::CurveTitles;
 use drawing::theme::{self, spacing};
 use drawing::widgets::{self, Button};
 use eframe::egui::{Align, Grid, Label, Layout, Popup, ProgressBar, ScrollArea, Ui, vec2};
@@ -64,18 +63,11 @@ impl FiguresPage {
         show_compute_buttons(ui, &figures::run_count_options(figure), computed, "Reproduce", actions);
         ui.add_space(spacing::STANDARD_GAP);
         let simulated_curves = computed.map(|computed| computed.curves.as_slice()).unwrap_or_default();
-        let (titles, sources) =
-            (CurveTitles::new(lab, figure, simulated_curves), reference_curve_data_sources(lab, figure));
-        let (chart, sources) =
-            titles.rename_curves_for_display(figure_chart(figure, simulated_curves), &sources);
+        let chart = figure_chart(figure, simulated_curves);
+        let sources = reference_curve_data_sources(lab, figure);
         chart.show_with_sources(ui, &mut self.label_cache, CHART_HEIGHT, &sources);
         ui.add_space(spacing::WIDE_GAP);
-        show_comparison_table(
-            ui,
-            lab.names(),
-            figure,
-            &compare::pair_with_reference(figure, simulated_curves),
-        );
+        show_comparison_table(ui, figure, &compare::pair_with_reference(figure, simulated_curves));
         if !figure.tolerance.is_empty() {
             ui.add_space(spacing::STANDARD_GAP);
             let tolerance = format!(
@@ -478,12 +470,7 @@ fn show_right_aligned(ui: &mut Ui, text: impl Into<eframe::egui::WidgetText>) {
 
 /// Shows a table that compares a figure's reference values with the simulated ones. A figure that plots distributions gets one
 /// row per curve. Any other figure gets one row per x value.
-fn show_comparison_table(
-    ui: &mut Ui,
-    names: names::DisplayNames,
-    figure: &Figure,
-    pairs: &[ReferenceComparison],
-) {
+fn show_comparison_table(ui: &mut Ui, figure: &Figure, pairs: &[ReferenceComparison]) {
     let mut curves: Vec<&str> = Vec::new();
     let mut whats: Vec<&str> = Vec::new();
     for pair in pairs {
@@ -506,7 +493,7 @@ fn show_comparison_table(
             let unit = if unit.is_empty() { String::new() } else { format!("in {unit}") };
             ui.label(theme::secondary_text(ui, unit));
             for column in &columns {
-                show_right_aligned(ui, theme::heading_text(&*names.current_wording(column)));
+                show_right_aligned(ui, theme::heading_text(*column));
                 ui.label("");
                 ui.label("");
             }
@@ -520,7 +507,7 @@ fn show_comparison_table(
             }
             ui.end_row();
             for row in rows {
-                ui.label(theme::body_text(&*names.current_wording(row)));
+                ui.label(theme::body_text(row));
                 for column in &columns {
                     show_reference_vs_simulated_cells(ui, find(row, column));
                 }
@@ -590,9 +577,8 @@ mod tests {
         let entries = |lab| {
             let lab = catalog::lab(lab).unwrap();
             let figure = &lab.figures()[0];
-            let (titles, sources) =
-                (CurveTitles::new(lab, figure, &[]), reference_curve_data_sources(lab, figure));
-            let (chart, sources) = titles.rename_curves_for_display(figure_chart(figure, &[]), &sources);
+            let chart = figure_chart(figure, &[]);
+            let sources = reference_curve_data_sources(lab, figure);
             chart.data_source_legend_entries(&sources)
         };
         assert_eq!(entries("raft"), ["reference (published)"]);

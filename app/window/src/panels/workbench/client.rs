@@ -239,8 +239,7 @@ fn describe_last_result(playback: &Playback, actor: &ActorView) -> Option<String
     let invoked = operations[..operations.partition_point(|it| it.invoked_by < now)].iter();
     let last = invoked.rev().take(MAX_OPERATIONS_SEARCHED).find(|it| it.client == actor.id)?;
     last.completed_by.filter(|event| *event < now)?;
-    let response =
-        last_response(playback.trace(), playback.lab().names(), last).map(|(_, response)| response);
+    let response = last_response(playback.trace(), last).map(|(_, response)| response);
     let outcome = match (&response, last.outcome) {
         (Some(Response::Returned(result)), _) => format!("returned {result}"),
         (Some(Response::Read(values)), _) => format!("read {values}"),
@@ -300,7 +299,7 @@ fn send_request(
 ) -> Result<(), String> {
     let text = format!("{verb} {client} {}", arguments.trim());
     let mut command = sim::command::parse_command(text.trim()).map_err(|error| error.to_string())?;
-    playback.lab().names().resolve_aliases(&mut command);
+    playback.lab().names().update_names(&mut command);
     playback.validate_command(&command).map_err(|error| error.to_string())?;
     actions.push(Action::Do(command));
     if playback.view().actor(client).is_some_and(|it| it.waiting.is_some()) {

@@ -8,7 +8,6 @@ use eframe::egui::{Key, ScrollArea, Ui};
 use run::Playback;
 use run::verdict::ineffective_commands::IneffectiveCommand;
 use sim::kit::capitalized;
-use sim::names::DisplayNames;
 use sim::{RunPosition, TimedCommand};
 use state::State;
 
@@ -62,7 +61,7 @@ impl CommandListPanel {
         }
         let commands = &playback.run().commands;
         let names = playback.lab().names();
-        let text = format_timed_command(names, timed);
+        let text = format_timed_command(timed);
         ui.horizontal(|ui| {
             let mut on = !timed.disabled;
             let name = format!("Enable {text}");
@@ -181,15 +180,15 @@ impl CommandListPanel {
 }
 
 /// Formats a timed command as the command list shows it, using user-facing names: `1.5s partition n1 | n2 n3`.
-fn format_timed_command(names: DisplayNames, timed: &TimedCommand) -> String {
-    format!("{} {}", timed.at, names.format_with_aliases(&timed.command))
+fn format_timed_command(timed: &TimedCommand) -> String {
+    format!("{} {}", timed.at, timed.command)
 }
 
 /// Parses a timed command, such as `1.5s partition n1 | n2 n3`, and checks that it is valid for the open run.
 fn parse_and_validate_command(playback: &Playback, text: &str) -> Result<TimedCommand, String> {
     let mut timed =
         run::format::text_format::parse_timed_command(text.trim()).map_err(|error| error.to_string())?;
-    playback.lab().names().resolve_aliases(&mut timed.command);
+    playback.lab().names().update_names(&mut timed.command);
     playback.validate_command(&timed.command).map_err(|error| error.to_string())?;
     Ok(timed)
 }

@@ -181,7 +181,7 @@ fn show_more_button(ui: &mut Ui, state: &State, others: Vec<FaultMenuItem>, acti
 /// Shows a button for each of the lab's own faults that acts on a client, such as a surge of requests.
 fn show_client_fault_buttons(ui: &mut Ui, playback: &Playback, client: ActorId, actions: &mut Vec<Action>) {
     for class in playback.lab().faults(playback.parameters()) {
-        if let sim::lab::FaultClass::Verb(example) = class
+        if let sim::lab::FaultClass::Verb { text: example, .. } = class
             && let Ok(Command::LabCommand { verb, who: sim::command::ActorSelector::Actor(target), words }) =
                 sim::command::parse_command(example)
             && target.is_client()
@@ -190,12 +190,7 @@ fn show_client_fault_buttons(ui: &mut Ui, playback: &Playback, client: ActorId, 
             let title = sim::kit::capitalized(&names.title(sim::names::NameKind::LabCommand, &verb));
             let command =
                 Command::LabCommand { verb, who: sim::command::ActorSelector::Actor(client), words };
-            if Button::secondary(&title)
-                .tooltip(&names.format_with_aliases(&command))
-                .full_width()
-                .show(ui)
-                .clicked()
-            {
+            if Button::secondary(&title).tooltip(&command.to_string()).full_width().show(ui).clicked() {
                 actions.push(Action::Do(command));
             }
         }

@@ -371,7 +371,7 @@ fn show_actor_fields(ui: &mut Ui, state: &State, actor: &ActorView, actions: &mu
     let fields = if has_values_in_debugger(state, actor.id) { &[][..] } else { &actor.fields };
     // The "leads" field is shown in the chain of causes instead.
     for field in fields.iter().filter(|field| field.id != "leads") {
-        let id = playback.lab().names().alias_or_id(NameKind::Field, field.id);
+        let id = field.id;
         let row = widgets::key_value_row(ui, field.name, &field.value).on_hover_ui(|ui| {
             ui.label(theme::mono_text(format!("field({}, {id})", actor.id)));
         });
@@ -573,7 +573,7 @@ pub(super) fn show_message_details(ui: &mut Ui, state: &State, id: MessageId, ac
 fn show_message_type(ui: &mut Ui, playback: &Playback, kind: &str) {
     let names = playback.lab().names();
     widgets::plain_key_value_row(ui, "message type", &names.title(NameKind::Message, kind));
-    widgets::plain_key_value_row(ui, "name in commands", names.alias_or_id(NameKind::Message, kind));
+    widgets::plain_key_value_row(ui, "name in commands", kind);
 }
 
 fn show_message_timing(ui: &mut Ui, playback: &Playback, arrow: &MessageArrow, actions: &mut Vec<Action>) {

@@ -24,21 +24,21 @@ const CHECKBOX_LABEL_INDENT: f32 = 24.0;
 const MAIN_SETTINGS: &[(&str, &[&str])] = &[
     ("raft", &["nodes", "reads"]),
     ("dynamo", &["n", "r", "w"]),
-    ("chain", &["nodes", "copies", "reads"]),
+    ("chain", &["nodes", "topology", "reads"]),
     ("log", &["brokers", "acks", "min_insync"]),
-    ("regions", &["copies", "reads"]),
-    ("derived", &["fresh", "max_age"]),
+    ("regions", &["placement", "reads"]),
+    ("derived", &["freshness", "max_staleness"]),
     ("sharding", &["servers", "placement"]),
-    ("index", &["index", "backoff"]),
+    ("index", &["index_servers", "backoff"]),
     ("2pc", &["shards", "cooperative"]),
     ("percolator", &["shards", "isolation"]),
-    ("spanner", &["replicas", "doubt"]),
-    ("resilience", &["services", "attempts", "guard"]),
+    ("spanner", &["replicas", "uncertainty"]),
+    ("resilience", &["services", "max_attempts", "guard"]),
     ("functions", &["instances", "scaling"]),
-    ("scale", &["shape", "nodes"]),
+    ("scale", &["architecture", "nodes"]),
     ("clocks", &["servers", "order"]),
-    ("lock", &["lock", "ttl"]),
-    ("blocks", &["ledger", "nodes", "depth"]),
+    ("lock", &["lock", "lock_ttl"]),
+    ("blocks", &["ledger", "nodes", "confirmations"]),
     ("swim", &["nodes", "detector"]),
     ("training", &["workers", "exchange"]),
     ("yours", &["nodes"]),
@@ -114,7 +114,6 @@ impl SettingsPanel {
         parameter: &'static Parameter,
         actions: &mut Vec<Action>,
     ) {
-        let names = playback.lab().names();
         if let Some(text) =
             self.show_control(ui, playback.lab(), parameter, current_value(playback, parameter))
         {
@@ -122,11 +121,7 @@ impl SettingsPanel {
         }
         let indent =
             if matches!(parameter.kind, ParameterKind::Switch) { CHECKBOX_LABEL_INDENT } else { 0.0 };
-        let usage = format!(
-            "{}: {}",
-            names.alias_or_id(NameKind::Setting, parameter.id),
-            valid_range_text(playback, parameter)
-        );
+        let usage = format!("{}: {}", parameter.id, valid_range_text(parameter));
         let description = widgets::indented_label(ui, indent, theme::secondary_text(ui, parameter.doc));
         if !parameter.live {
             description.on_hover_text("Changing this setting restarts the run in a new branch.");
@@ -256,7 +251,7 @@ fn show_pothole_toggles(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
             &state.playback,
             CHECKBOX_LABEL_INDENT,
             pothole.id,
-            state.lab().names().format_setting_with_aliases(pothole.set),
+            pothole.set.to_owned(),
         );
         if on && widgets::text_link(ui, "Break it for me").on_hover_text(breaks).clicked() {
             actions.extend(
@@ -320,8 +315,8 @@ fn current_value(playback: &Playback, parameter: &Parameter) -> ParameterValue {
 
 /// Describes the values that the user may type for a setting, such as `1 to 9` or `on or off`, followed by the unit if it has
 /// one.
-fn valid_range_text(playback: &Playback, parameter: &Parameter) -> String {
-    let range = playback.run().parameters.describe_range(parameter);
+fn valid_range_text(parameter: &Parameter) -> String {
+    let range = parameter.describe_range();
     if parameter.unit.is_empty() { range } else { format!("{range} {}", parameter.unit) }
 }
 

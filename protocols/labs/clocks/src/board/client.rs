@@ -117,9 +117,10 @@ impl Requests for BoardClient {
             open.node = nth_next_server(open.node, 1, context.settings());
         }
         let (text, node) = (ask.label().into(), open.node);
-        let sent = if is_retry { Fact::Retried { text, node } } else { Fact::Asked { number, text, node } };
+        let sent =
+            if is_retry { Fact::Retried { text, node } } else { Fact::RequestSent { number, text, node } };
         context.report_fact(sent);
-        let stamped = posts && !context.settings().potholes.clients_unstamped;
+        let stamped = posts && !context.settings().potholes.clients_drop_timestamps;
         let seen_timestamps = self.seen_timestamps.clone().filter(|_| stamped);
         if posts {
             context.rule("request", || match seen_timestamps.as_deref() {
@@ -163,13 +164,17 @@ None => "attaches no timestamps to its post".to_owned(),
             }
             Response::Posted(post) => (None, Some(post)),
             Response::TimestampTooFarAhead => {
-                context.report_fact(Fact::TurnedAway { text, node: from });
+                context.report_fact(Fact::Rejected { text, node: from });
                 let reason = Some(Value::from("too far ahead"));
                 return client.complete_request(open.id, OperationOutcome::Failed, reason, from, context);
             }
             Response::NotMine(_) => (None, None),
         };
-        context.report_fact(Fact::Answered { text, node: from, post: post.as_ref().map(|post| post.id) });
+        context.report_fact(Fact::ResponseReceived {
+            text,
+            node: from,
+            post: post.as_ref().map(|post| post.id),
+        });
         if let Some(post) = post {
             context.rule("request", || {
                 format!("sees the post “{}” and its timestamps in {from}'s response", post.text)
@@ -202,7 +207,7 @@ fn retry_at_leaseholder(
         // Select the server before the holder, because the retry advances to the next one.
         request.node = nth_next_server(holder, context.settings().servers.max(1) - 1, context.settings());
     }
-    context.set_timer(Timer::ClientRetry, Span(context.settings().timeout.0 / 8 + 1));
+    context.set_timer(Timer::Retry, Span(context.settings().timeout.0 / 8 + 1));
 }
 
 /// Returns the user command that would repeat `operation`, such as `post c1 milk to n2`. The command names the server that

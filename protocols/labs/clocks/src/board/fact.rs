@@ -25,7 +25,7 @@ impl ClockCorrection {
         match self {
             Slewed => ("slewed", "slews the clock gradually"),
             Stepped => ("stepped", "steps the clock forward"),
-            FrozenUntilCaughtUp => ("stands", "holds the clock still until real time catches up"),
+            FrozenUntilCaughtUp => ("clock-held", "holds the clock still until real time catches up"),
             SteppedBackwards => ("set-back", "sets the clock back"),
         }
     }
@@ -36,7 +36,7 @@ pub(super) const SERVER_ROLE: Role = Role::new(RoleCategory::Follower, "server",
 
 /// The role that a server reports while it holds the lease with this `epoch`. It counts as a leader role.
 pub(super) const fn leaseholder_role(epoch: u64) -> Role {
-    Role::new(RoleCategory::Leader, "holder", epoch)
+    Role::new(RoleCategory::Leader, "leaseholder", epoch)
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
@@ -44,7 +44,6 @@ pub enum Fact {
     #[says("{me} starts as the time server, which also grants leases")]
     #[role(TIME_SERVER_ROLE)]
     #[minor]
-    #[named("keeps")]
     TimeServerStarted,
     /// A message board server started or restarted. `posts` is how many posts it had accepted from clients before, according to
     /// its log.
@@ -54,12 +53,12 @@ pub enum Fact {
     })]
     #[role(SERVER_ROLE)]
     #[minor]
-    Serves { posts: u32 },
+    ServerStarted { posts: u32 },
     /// A server reports how accurate its clock is. `doubt` is the uncertainty ε, half the width of its TrueTime interval.
     /// `behind` is its estimate of how many nanoseconds its wall clock lags the time server's, and is negative if it is ahead.
     #[says("{me} sets its clock uncertainty to ±{}", format_nanos(to_signed_nanos(*doubt)))]
     #[values(to_signed_nanos(*doubt) / 1_000, behind / 1_000)]
-    Doubts { doubt: Span, behind: i64 },
+    Uncertainty { doubt: Span, behind: i64 },
     #[named(how.id_and_description().0)]
     #[says("{me} finds that its wall clock is {} {} and {}", format_nanos(behind.saturating_abs()), ahead_or_behind_word(*behind), how.id_and_description().1)]
     #[values(behind / 1_000)]
@@ -74,7 +73,7 @@ pub enum Fact {
     #[says("{}", describe_post_published(me, text, *commit, *waited))]
     #[values(text, to_signed_nanos(Span(commit.0)) / 1_000)]
     #[matters]
-    Released {
+    Published {
         id: PostId,
         text: Arc<str>,
         commit: Time,
@@ -85,21 +84,21 @@ pub enum Fact {
     /// `wall` is the wall-clock reading that the merge used.
     #[says("{me} receives the post “{}” from {}", post.text, post.id.origin)]
     #[values(post.text, post.id.origin)]
-    Heard { post: Arc<Post>, hybrid: HybridClock, wall: Time },
+    Received { post: Arc<Post>, hybrid: HybridClock, wall: Time },
     #[says("{me} rejects post {id} because its timestamp is {} ahead of {me}'s wall clock", format_nanos(to_signed_nanos(*ahead)))]
     #[values(id.origin, to_signed_nanos(*ahead) / 1_000)]
     #[matters]
     Refused { id: PostId, ahead: Span },
-    #[named("refused")]
     #[says(
         "{me} rejects {client}'s post because {client} has seen a timestamp {} ahead of {me}'s wall clock",
         format_nanos(to_signed_nanos(*ahead))
     )]
     #[values(client, to_signed_nanos(*ahead) / 1_000)]
     #[matters]
+    #[named("refused")]
     Declined { client: ActorId, ahead: Span },
     #[says("{me} recognises request {number} from {client} as a duplicate")]
-    Recognised { client: ActorId, number: u64 },
+    Duplicate { client: ActorId, number: u64 },
     #[says("{me} grants lease {epoch} to {holder}")]
     Granted { epoch: u64, holder: ActorId },
     #[says("{me} acquires lease {epoch}")]
@@ -113,7 +112,7 @@ pub enum Fact {
     Pinned { epoch: u64, text: Arc<str> },
     #[says("{me} asks {node} to {}", describe_request(text))]
     #[values(text, node)]
-    Asked { number: u64, text: Arc<str>, node: ActorId },
+    RequestSent { number: u64, text: Arc<str>, node: ActorId },
     #[says("{me} retries, asking {node} to {}", describe_request(text))]
     Retried { text: Arc<str>, node: ActorId },
     /// A client received a response from the server `node`. `text` describes the request, such as `post milk`, and `post` is the
@@ -121,13 +120,13 @@ pub enum Fact {
     #[says("{me} receives {node}'s response to its request to {}", describe_request(text))]
     #[values(text, node)]
     #[matters]
-    Answered { text: Arc<str>, node: ActorId, post: Option<PostId> },
+    ResponseReceived { text: Arc<str>, node: ActorId, post: Option<PostId> },
     #[says(
         "{me}'s request to {} is rejected because its timestamp is too far ahead of {node}'s clock",
         describe_request(text)
     )]
     #[matters]
-    TurnedAway { text: Arc<str>, node: ActorId },
+    Rejected { text: Arc<str>, node: ActorId },
     #[says("{me} gives up on its request to {}, without knowing the outcome", describe_request(text))]
     #[matters]
     GaveUp { text: Arc<str> },
@@ -136,7 +135,7 @@ pub enum Fact {
 /// The timestamp that decides where a post goes on a board that is sorted by Lamport clock, and otherwise when it is published.
 fn describe_timestamp(post: &Post, order: PostSortOrder) -> String {
     match order {
-        PostSortOrder::LamportTimestamp => format!("Lamport timestamp {}", post.stamps.lamport),
+        PostSortOrder::Lamport => format!("Lamport timestamp {}", post.stamps.lamport),
         _ => format!("commit timestamp {}", post.stamps.commit),
     }
 }

@@ -145,7 +145,7 @@ impl MonitorHarness {
 
     /// Reports a client's request and the resulting post.
     fn observe_request_and_post(&mut self, at: Time, post: Post) -> Arc<Post> {
-        let asked = Fact::Asked { number: post.request, text: "post tea".into(), node: post.id.origin };
+        let asked = Fact::RequestSent { number: post.request, text: "post tea".into(), node: post.id.origin };
         self.observe(at, post.client, &asked);
         self.observe_posted(at, post)
     }
@@ -164,13 +164,17 @@ impl MonitorHarness {
     fn receive_post(&mut self, at: u64, clocks: &mut ServerClocks, post: &Arc<Post>) {
         clocks.receive_post(post, ms(at));
         let wall = ms(at) + clocks.wall_clock_lead;
-        self.observe(ms(at), clocks.id, &Fact::Heard { post: Arc::clone(post), hybrid: clocks.hybrid, wall });
+        self.observe(
+            ms(at),
+            clocks.id,
+            &Fact::Received { post: Arc::clone(post), hybrid: clocks.hybrid, wall },
+        );
     }
 
     /// Reports that a post was published, without delivering it to any server.
     fn observe_published(&mut self, at: u64, post: &Post) {
         let (id, text, commit) = (post.id, Arc::clone(&post.text), post.stamps.commit);
-        self.observe(ms(at), id.origin, &Fact::Released { id, text, commit, waited: true });
+        self.observe(ms(at), id.origin, &Fact::Published { id, text, commit, waited: true });
     }
 
     /// The indices of the invariants reported as violated.
@@ -183,7 +187,7 @@ const fn ms(n: u64) -> Time {
     Time::millis(n)
 }
 
-/// Runs a scenario in which n3 has this bug and n2's wall clock is `ahead` ms fast, and returns the violated
+/// Runs a scenario in which n3 has this bug and n2's wall clock is `max_offset` ms fast, and returns the violated
 /// invariants. n2 posts twice, n3 receives both and posts twice, and n2 receives those and posts again.
 fn scenario_violations(ahead: u64, order: PostSortOrder, bug: ClockBug) -> Vec<usize> {
     let mut harness = MonitorHarness::new(order);
@@ -199,9 +203,7 @@ fn scenario_violations(ahead: u64, order: PostSortOrder, bug: ClockBug) -> Vec<u
 
 #[test]
 fn correct_clocks_violate_nothing() {
-    for order in
-        [PostSortOrder::HybridTimestamp, PostSortOrder::LamportTimestamp, PostSortOrder::CommitTimestamp]
-    {
+    for order in [PostSortOrder::Hybrid, PostSortOrder::Lamport, PostSortOrder::Commit] {
         for ahead in [0, 300, 499] {
             assert!(
                 scenario_violations(ahead, order, ClockBug::None).is_empty(),
@@ -215,25 +217,21 @@ fn correct_clocks_violate_nothing() {
 fn detects_broken_lamport_clock() {
     for bug in [ClockBug::LamportNeverMerges, ClockBug::LamportNeverTicks] {
         assert_eq!(
-            scenario_violations(300, PostSortOrder::HybridTimestamp, bug),
-            [Invariant::LamportClockRespectsCausality.place()],
+            scenario_violations(300, PostSortOrder::Hybrid, bug),
+            [Invariant::LamportClockCondition.place()],
             "{bug:?}"
         );
     }
-    let sorted_by_it =
-        [Invariant::CausalOrderRespected.place(), Invariant::LamportClockRespectsCausality.place()];
-    assert_eq!(
-        scenario_violations(300, PostSortOrder::LamportTimestamp, ClockBug::LamportNeverMerges),
-        sorted_by_it
-    );
+    let sorted_by_it = [Invariant::CausalOrder.place(), Invariant::LamportClockCondition.place()];
+    assert_eq!(scenario_violations(300, PostSortOrder::Lamport, ClockBug::LamportNeverMerges), sorted_by_it);
 }
 
 #[test]
 fn detects_miscounting_vector_clock() {
     for bug in [ClockBug::VectorNeverMerges, ClockBug::VectorCountsReceives] {
         assert_eq!(
-            scenario_violations(300, PostSortOrder::HybridTimestamp, bug),
-            [Invariant::VectorClockMatchesCausalPast.place()],
+            scenario_violations(300, PostSortOrder::Hybrid, bug),
+            [Invariant::VectorClockCondition.place()],
             "{bug:?}"
         );
     }
@@ -244,7 +242,7 @@ fn detects_miscounting_vector_clock() {
 #[test]
 fn detects_omission_with_partial_history() {
     let broken = |counts: [u32; 3]| {
-        let mut harness = MonitorHarness::new(PostSortOrder::CommitTimestamp);
+        let mut harness = MonitorHarness::new(PostSortOrder::Commit);
         let mut n3 = ServerClocks::new(N3, Span::ZERO, ClockBug::None);
         harness.stamp_and_post(1_000, &mut n3);
         let mut n2 = ServerClocks::new(N2, Span::ZERO, ClockBug::None);
@@ -257,50 +255,46 @@ fn detects_omission_with_partial_history() {
     };
     assert!(broken([1, 2, 0]).is_empty());
     assert!(broken([7, 2, 3]).is_empty());
-    assert_eq!(broken([1, 1, 0]), [Invariant::VectorClockMatchesCausalPast.place()]);
+    assert_eq!(broken([1, 1, 0]), [Invariant::VectorClockCondition.place()]);
 }
 
 #[test]
 fn detects_broken_hybrid_clock() {
     for bug in [ClockBug::HybridNeverMerges, ClockBug::HybridCounterStuck] {
         assert_eq!(
-            scenario_violations(300, PostSortOrder::LamportTimestamp, bug),
-            [Invariant::HybridClockRespectsCausality.place()],
+            scenario_violations(300, PostSortOrder::Lamport, bug),
+            [Invariant::HybridClockCondition.place()],
             "{bug:?}"
         );
     }
-    let sorted_by_it =
-        [Invariant::CausalOrderRespected.place(), Invariant::HybridClockRespectsCausality.place()];
-    assert_eq!(
-        scenario_violations(300, PostSortOrder::HybridTimestamp, ClockBug::HybridNeverMerges),
-        sorted_by_it
-    );
+    let sorted_by_it = [Invariant::CausalOrder.place(), Invariant::HybridClockCondition.place()];
+    assert_eq!(scenario_violations(300, PostSortOrder::Hybrid, ClockBug::HybridNeverMerges), sorted_by_it);
 }
 
 #[test]
 fn detects_excessive_hybrid_lead() {
-    let allowed = test_settings().ahead.0 / 1_000_000;
+    let allowed = test_settings().max_offset.0 / 1_000_000;
     // n3 receives the post 100 ms later, by which time its own clock has advanced that much.
-    assert!(scenario_violations(allowed + 100, PostSortOrder::HybridTimestamp, ClockBug::None).is_empty());
+    assert!(scenario_violations(allowed + 100, PostSortOrder::Hybrid, ClockBug::None).is_empty());
     assert_eq!(
-        scenario_violations(allowed + 101, PostSortOrder::HybridTimestamp, ClockBug::None),
-        [Invariant::HybridClockLeadIsBounded.place()]
+        scenario_violations(allowed + 101, PostSortOrder::Hybrid, ClockBug::None),
+        [Invariant::BoundedOffset.place()]
     );
 }
 
 #[test]
 fn detects_wall_clock_inversion() {
-    assert!(scenario_violations(0, PostSortOrder::WallClockTime, ClockBug::None).is_empty());
+    assert!(scenario_violations(0, PostSortOrder::Wall, ClockBug::None).is_empty());
     assert_eq!(
-        scenario_violations(300, PostSortOrder::WallClockTime, ClockBug::None),
-        [Invariant::CausalOrderRespected.place()]
+        scenario_violations(300, PostSortOrder::Wall, ClockBug::None),
+        [Invariant::CausalOrder.place()]
     );
 }
 
 #[test]
 fn detects_a_wall_clock_that_goes_backwards() {
     let broken = |later: u64| {
-        let mut harness = MonitorHarness::new(PostSortOrder::HybridTimestamp);
+        let mut harness = MonitorHarness::new(PostSortOrder::Hybrid);
         let mut n2 = ServerClocks::new(N2, Span::millis(100), ClockBug::None);
         harness.stamp_and_post(1_000, &mut n2);
         n2.wall_clock_lead = Span::ZERO;
@@ -308,13 +302,13 @@ fn detects_a_wall_clock_that_goes_backwards() {
         harness.violated_invariant_indices()
     };
     assert!(broken(100).is_empty());
-    assert_eq!(broken(99), [Invariant::WallClockMonotonic.place()]);
+    assert_eq!(broken(99), [Invariant::MonotonicTimestamps.place()]);
 }
 
 #[test]
 fn detects_an_interval_that_excludes_true_time() {
     let broken = |earliest: u64, latest: u64| {
-        let mut harness = MonitorHarness::new(PostSortOrder::HybridTimestamp);
+        let mut harness = MonitorHarness::new(PostSortOrder::Hybrid);
         let mut post = ServerClocks::new(N2, Span::ZERO, ClockBug::None).timestamp_post(ms(1_000));
         post.stamps.interval =
             TimeInterval { earliest: Time(earliest * 1_000), latest: Time(latest * 1_000) };
@@ -322,13 +316,9 @@ fn detects_an_interval_that_excludes_true_time() {
         harness.violated_invariant_indices()
     };
     assert!(broken(1_000_000, 1_002_000).is_empty());
-    assert_eq!(
-        broken(1_000_001, 1_002_000),
-        [Invariant::TrueTimeBoundsRealTime.place()],
-        "it begins too late"
-    );
+    assert_eq!(broken(1_000_001, 1_002_000), [Invariant::IntervalAccuracy.place()], "it begins too late");
     assert!(broken(998_000, 1_000_000).is_empty());
-    assert_eq!(broken(998_000, 999_999), [Invariant::TrueTimeBoundsRealTime.place()], "it ends too early");
+    assert_eq!(broken(998_000, 999_999), [Invariant::IntervalAccuracy.place()], "it ends too early");
 }
 
 /// c2 gets a response from n2, whose clocks are all ahead, and then posts at n3, which has received nothing.
@@ -337,17 +327,17 @@ fn detects_an_interval_that_excludes_true_time() {
 #[test]
 fn causality_passes_through_clients() {
     let broken = |travel: bool, asked_before: bool| {
-        let mut harness = MonitorHarness::new(PostSortOrder::HybridTimestamp);
+        let mut harness = MonitorHarness::new(PostSortOrder::Hybrid);
         let mut n2 = ServerClocks::new(N2, Span::millis(300), ClockBug::None);
         let mut n3 = ServerClocks::new(N3, Span::ZERO, ClockBug::None);
         let client = ActorId::client(2);
-        let asks = Fact::Asked { number: 9, text: "post tea".into(), node: N3 };
+        let asks = Fact::RequestSent { number: 9, text: "post tea".into(), node: N3 };
         harness.stamp_and_post(1_000, &mut n2);
         let told = harness.stamp_and_post(1_010, &mut n2);
         if asked_before {
             harness.observe(ms(1_020), client, &asks);
         }
-        let answer = Fact::Answered { text: "post tea".into(), node: N2, post: Some(told.id) };
+        let answer = Fact::ResponseReceived { text: "post tea".into(), node: N2, post: Some(told.id) };
         harness.observe(ms(1_100), client, &answer);
         if !asked_before {
             harness.observe(ms(1_110), client, &asks);
@@ -362,10 +352,10 @@ fn causality_passes_through_clients() {
     assert!(broken(true, false).is_empty());
     assert!(broken(false, true).is_empty(), "what it was told after it had asked is not before");
     let all = [
-        Invariant::CausalOrderRespected,
-        Invariant::LamportClockRespectsCausality,
-        Invariant::VectorClockMatchesCausalPast,
-        Invariant::HybridClockRespectsCausality,
+        Invariant::CausalOrder,
+        Invariant::LamportClockCondition,
+        Invariant::VectorClockCondition,
+        Invariant::HybridClockCondition,
     ]
     .map(Invariant::place);
     assert_eq!(broken(false, false), all);
@@ -388,19 +378,19 @@ fn detects_slow_uncertainty_growth() {
         let at = ms(1_201_000);
         let mut post = ServerClocks::new(N2, Span::ZERO, ClockBug::None).timestamp_post(at);
         post.stamps.interval = truetime.now(mine.monotonic_time(at), rate).unwrap();
-        let mut harness = MonitorHarness::new(PostSortOrder::HybridTimestamp);
-        let stamped = Fact::Posted { post: Arc::new(post), order: PostSortOrder::HybridTimestamp };
+        let mut harness = MonitorHarness::new(PostSortOrder::Hybrid);
+        let stamped = Fact::Posted { post: Arc::new(post), order: PostSortOrder::Hybrid };
         harness.observe_with_true_time(server.monotonic_time(at), at, N2, &stamped);
         harness.violated_invariant_indices()
     };
     assert!(broken(max_relative_drift_ppb(drift)).is_empty());
-    assert_eq!(broken(2 * drift), [Invariant::TrueTimeBoundsRealTime.place()]);
+    assert_eq!(broken(2 * drift), [Invariant::IntervalAccuracy.place()]);
 }
 
 #[test]
 fn detects_publish_before_commit_time() {
     let broken = |told: bool, commit: u64| {
-        let mut harness = MonitorHarness::new(PostSortOrder::HybridTimestamp);
+        let mut harness = MonitorHarness::new(PostSortOrder::Hybrid);
         let mut early = ServerClocks::new(N2, Span::ZERO, ClockBug::None).timestamp_post(ms(1_000));
         early.stamps.commit = ms(commit);
         let early = harness.observe_request_and_post(ms(1_000), early);
@@ -426,13 +416,13 @@ fn detects_a_pin_under_a_superseded_lease() {
     let granted = |epoch, holder| (ActorId::node(1), Fact::Granted { epoch, holder });
     let pinned = |actor, epoch| (actor, Fact::Pinned { epoch, text: "tea".into() });
     let broken = |facts: &[(ActorId, Fact)]| {
-        let mut harness = MonitorHarness::new(PostSortOrder::HybridTimestamp);
+        let mut harness = MonitorHarness::new(PostSortOrder::Hybrid);
         facts.iter().for_each(|(actor, fact)| harness.observe(ms(1_000), *actor, fact));
         harness.violated_invariant_indices()
     };
     let (first, second) = (granted(1, N2), granted(2, N3));
     assert!(broken(&[first.clone(), pinned(N2, 1), second.clone(), pinned(N3, 2)]).is_empty());
-    let holder = [Invariant::AtMostOneLeaseholder.place()];
+    let holder = [Invariant::LeaseExclusivity.place()];
     assert_eq!(broken(&[first.clone(), second.clone(), pinned(N2, 1)]), holder);
     assert_eq!(broken(&[first, second, pinned(N2, 2)]), holder, "the number is right, and it is not its");
 }
@@ -448,19 +438,16 @@ fn the_scan_detects_each_faulty_clock() {
         broken.into_iter().map(|(invariant, _)| invariant.place()).collect::<Vec<_>>()
     };
     assert!(broken(&|_, _| {}).is_empty());
-    assert_eq!(
-        broken(&|two, one| two.lamport = one.lamport),
-        [Invariant::LamportClockRespectsCausality.place()]
-    );
+    assert_eq!(broken(&|two, one| two.lamport = one.lamport), [Invariant::LamportClockCondition.place()]);
     assert_eq!(
         broken(&|two, one| two.hybrid = one.hybrid),
-        [Invariant::HybridClockRespectsCausality.place()],
+        [Invariant::HybridClockCondition.place()],
         "the name decides the board"
     );
     let early = HybridClock::default();
     assert_eq!(
         broken(&|two, _| two.hybrid = early),
-        [Invariant::HybridClockRespectsCausality.place(), Invariant::CausalOrderRespected.place()]
+        [Invariant::HybridClockCondition.place(), Invariant::CausalOrder.place()]
     );
-    assert_eq!(broken(&|two, _| two.wall = ms(999)), [Invariant::WallClockMonotonic.place()]);
+    assert_eq!(broken(&|two, _| two.wall = ms(999)), [Invariant::MonotonicTimestamps.place()]);
 }

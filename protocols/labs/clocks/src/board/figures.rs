@@ -11,9 +11,9 @@ use sim::prelude::figures::*;
 
 const SPANNER_PAPER_UNCERTAINTY_POINTS: &[(f64, f64)] =
     &[(0.0, 1.0), (30.0, 7.0), (30.0, 1.0), (60.0, 7.0), (60.0, 1.0), (90.0, 7.0), (90.0, 1.0)];
-const UNCERTAINTY_CURVE_NAME: &str = "doubt";
+const UNCERTAINTY_CURVE_NAME: &str = "uncertainty";
 const COMMIT_WAIT_CURVE_NAME: &str = "commit wait";
-const LOGICAL_CLOCK_LEAD_CURVE_NAMES: [&str; 2] = ["hybrid clock", "without a wall clock's help"];
+const LOGICAL_CLOCK_LEAD_CURVE_NAMES: [&str; 2] = ["hybrid clock", "naive algorithm"];
 
 /// The examples in the figure of Marzullo's algorithm. Each has a label and one `(low, high)` interval per time source.
 const MARZULLO_EXAMPLES: &[(&str, &[(i64, i64)])] = &[
@@ -21,7 +21,7 @@ const MARZULLO_EXAMPLES: &[(&str, &[(i64, i64)])] = &[
     ("intervals 8–12, 11–13, 14–15", &[(8, 12), (11, 13), (14, 15)]),
 ];
 const MARZULLO_INPUT_LABELS: &[&str] = &[MARZULLO_EXAMPLES[0].0, MARZULLO_EXAMPLES[1].0];
-const MARZULLO_CURVE_NAMES: &[&str] = &["from", "to", "in how many"];
+const MARZULLO_CURVE_NAMES: &[&str] = &["lower bound", "upper bound", "sources that agree"];
 
 sim::figures! {
     /// In the paper, nodes poll the time server every 30 s, each poll leaves 1 ms of uncertainty, and clocks
@@ -87,16 +87,17 @@ sim::figures! {
 /// Sets up a run of the lab with one server, whose clock is perfect and whose disk is instantaneous.
 fn single_server_experiment() -> Experiment {
     Experiment::new(&super::LAB)
-        .set("servers=1 drift=0 skew=0s work=0s sync_min=0s sync_max=0s doubt_rate=200")
+        .set("servers=1 drift=0 skew=0s processing_time=0s sync_min=0s sync_max=0s uncertainty_rate=200")
 }
 
 /// Simulates one server and returns points of its clock uncertainty (ms) against time (s). There is a point just before and just
 /// after each clock synchronisation, so they form a sawtooth.
 fn uncertainty_sawtooth_points(_: u32) -> Vec<CurvePoint> {
-    let experiment = single_server_experiment().set("load=off poll=30s latency_min=1ms latency_max=1ms");
+    let experiment =
+        single_server_experiment().set("load=off poll_interval=30s latency_min=1ms latency_max=1ms");
     let trace = experiment.run(Span::secs(91));
     let corners = trace.facts_of_type().filter_map(|(at, _, fact)| match fact {
-        Fact::Doubts { doubt, .. } => Some((0, at.seconds(), uncertainty_in_millis(*doubt))),
+        Fact::Uncertainty { doubt, .. } => Some((0, at.seconds(), uncertainty_in_millis(*doubt))),
         _ => None,
     });
     // Skip the first two points, because a node that has just started polls twice.
@@ -108,7 +109,9 @@ fn uncertainty_sawtooth_points(_: u32) -> Vec<CurvePoint> {
 /// the post is published, both in milliseconds.
 fn commit_wait_curve_points(latency_index: u32) -> Vec<CurvePoint> {
     let latency = ["1ms", "2ms", "4ms", "7ms"][latency_index as usize % 4];
-    let settings = format!("latency_min={latency} latency_max={latency} poll=10s think=20ms reads=0 pins=0");
+    let settings = format!(
+        "latency_min={latency} latency_max={latency} poll_interval=10s think_time=20ms reads=0 pins=0"
+    );
     let trace = single_server_experiment().set(&settings).run(Span::secs(30));
     let (uncertainties, waits) = measure_commit_wait_samples(&trace);
     vec![(0, uncertainties.mean(), waits.mean())]

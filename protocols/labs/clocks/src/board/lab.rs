@@ -46,8 +46,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let tolerated = fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), &tolerated);
-    let mut claims = [CausalOrderRespected, ExternalConsistency, AtMostOneLeaseholder].map(always).to_vec();
-    claims.extend([HybridClockLeadIsBounded, WallClockMonotonic].map(always));
+    let mut claims = [CausalOrder, ExternalConsistency, LeaseExclusivity].map(always).to_vec();
+    claims.extend([BoundedOffset, MonotonicTimestamps].map(always));
     if settings.timeouts_allow_progress() {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, &tolerated));
     }

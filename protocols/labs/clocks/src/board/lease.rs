@@ -56,7 +56,7 @@ impl LeaseState {
     /// The lease's epoch, if this server holds it and it has not expired.
     pub fn unexpired_lease_epoch(&self, wall: Time, context: &Context<'_>) -> Option<u64> {
         let HeldLease { epoch, until, until_wall } = self.held_lease?;
-        let uses_wall_clock = context.settings().potholes.lease_on_wall;
+        let uses_wall_clock = context.settings().potholes.wall_clock_lease;
         let is_valid = if uses_wall_clock { wall < until_wall } else { context.monotonic_time() < until };
         is_valid.then_some(epoch)
     }
@@ -64,17 +64,17 @@ impl LeaseState {
     /// Sets the timer for the next lease request. A renewal is due after a third of the lease duration, and any other request
     /// after a random 5 to 55 % of it.
     fn schedule_lease_request(is_renewal: bool, context: &mut Context<'_>) {
-        let duration = context.settings().lease.0;
+        let duration = context.settings().lease_duration.0;
         let mut random_delay = || duration / 20 + context.new_rng().random_below(duration / 2);
         let span = if is_renewal { duration / 3 } else { random_delay() };
-        context.set_timer(Timer::RequestLease, Span(span.max(1)));
+        context.set_timer(Timer::Renew, Span(span.max(1)));
     }
 
     /// Requests or renews the lease.
     pub fn request_lease(&mut self, context: &mut Context<'_>) {
         self.last_lease_request_number += 1;
         self.lease_requested_at = context.monotonic_time();
-        context.send(Settings::TIME_SERVER, Message::AskLease { number: self.last_lease_request_number });
+        context.send(Settings::TIME_SERVER, Message::LeaseRequest { number: self.last_lease_request_number });
         Self::schedule_lease_request(self.held_lease.is_some(), context);
     }
 
@@ -87,7 +87,7 @@ impl LeaseState {
                 "ignores the response to an earlier lease request, because the start of that lease is unknown".to_owned()
             });
         }
-        let duration = context.settings().lease.0;
+        let duration = context.settings().lease_duration.0;
         let drift_margin = max_drift_nanos(duration, context.settings().apart).unsigned_abs();
         let until = self.lease_requested_at + Span(duration.saturating_sub(drift_margin));
         let left = until.since(context.monotonic_time());
@@ -112,7 +112,7 @@ impl LeaseState {
     /// Handles the expiry timer. Drops the lease if it has expired, and otherwise checks again later.
     pub fn on_expiry_timer(&mut self, wall: Time, context: &mut Context<'_>) {
         if self.unexpired_lease_epoch(wall, context).is_some() {
-            let again = Span(context.settings().lease.0 / 8 + 1);
+            let again = Span(context.settings().lease_duration.0 / 8 + 1);
             context.note_decision(|| {
                 "keeps the lease because it has not expired by the local wall clock".to_owned()
             });

@@ -8,10 +8,10 @@ use sim::prelude::*;
 sim::measures! {
     |trace, end|
     let answers = ResponseStats::from_successes(trace, end);
-    let uncertainty = sample_facts!(trace, Fact::Doubts { doubt, .. } => uncertainty_in_millis(*doubt));
+    let uncertainty = sample_facts!(trace, Fact::Uncertainty { doubt, .. } => uncertainty_in_millis(*doubt));
 
     /// Requests completed per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// The percentage of finished requests that succeeded.
     availability in "%" = answers.success_percent();
     /// The median latency of successful requests.
@@ -19,13 +19,13 @@ sim::measures! {
     /// The 99th percentile latency of successful requests.
     latency_p99 in "ms" = answers.latency_percentile_ms(99);
     /// The mean time from timestamping a post to publishing it, including the disk write and commit wait.
-    wait in "ms" = measure_commit_wait_samples(trace).1.mean();
+    publish_delay in "ms" = measure_commit_wait_samples(trace).1.mean();
     /// The mean clock uncertainty (ε) that servers reported.
-    doubt in "ms" = uncertainty.mean();
+    uncertainty in "ms" = uncertainty.mean();
     /// The largest clock uncertainty (ε) that any server reported.
-    doubt_most in "ms" = uncertainty.max();
+    max_uncertainty in "ms" = uncertainty.max();
     /// How many times a server rejected a post because its timestamp was too far ahead.
-    refused = count_facts!(trace, Fact::Refused { .. } | Fact::Declined { .. });
+    rejected = count_facts!(trace, Fact::Refused { .. } | Fact::Declined { .. });
 }
 
 /// A clock uncertainty in milliseconds, truncated to whole microseconds as servers report it.
@@ -43,7 +43,7 @@ pub(super) fn measure_commit_wait_samples(trace: &Trace) -> (Samples, Samples) {
             Fact::Posted { post, .. } => {
                 stamped.insert((server, &post.text), (at, post.stamps.interval.uncertainty()));
             }
-            Fact::Released { text, .. } => {
+            Fact::Published { text, .. } => {
                 let Some((since, uncertainty)) = stamped.remove(&(server, text)) else { continue };
                 uncertainties.push(uncertainty_in_millis(uncertainty));
                 waits.push(at.since(since).milliseconds());
@@ -57,18 +57,18 @@ pub(super) fn measure_commit_wait_samples(trace: &Trace) -> (Samples, Samples) {
 sim::plots! {
     /// Each server's clock uncertainty (ε), which grows until the next response from the time server.
     "doubt": "Clock uncertainty" in "µs" {
-        "doubt" => PlottedQuantity::fact_value_per_actor("doubts", 0),
+        "uncertainty" => PlottedQuantity::fact_value_per_actor("uncertainty", 0),
     }
 
     /// How far each server's wall clock is behind the time server at each synchronisation. Negative values
     /// mean that it is ahead.
     "behind": "Wall-clock offset" in "µs" {
-        "behind" => PlottedQuantity::fact_value_per_actor("doubts", 1),
+        "offset" => PlottedQuantity::fact_value_per_actor("uncertainty", 1),
     }
 
     /// Requests per second that completed, and requests that clients gave up on.
     "answers": "Throughput" in "1/s" {
         "answered" => PlottedQuantity::SuccessRate,
-        "given up" => PlottedQuantity::FailureRate,
+        "failed or timed out" => PlottedQuantity::FailureRate,
     }
 }

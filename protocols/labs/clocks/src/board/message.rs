@@ -48,30 +48,28 @@ pub enum Message {
     Poll { number: u64, sent: Time },
     /// The time server's response to a `Poll`, whose `number` and `sent` it echoes. `received` and `answered` are when the time
     /// server received the request and responded, by its own clock.
-    #[named("time")]
     #[says("{answered}")]
     #[detail("the time server received the request at {received} and responded {} ns later", signed_difference_nanos(*answered, *received))]
     #[routine]
-    Told { number: u64, sent: Time, received: Time, answered: Time },
+    Time { number: u64, sent: Time, received: Time, answered: Time },
     /// Consecutive posts from one server. `skip` means that the sender no longer has the earlier ones, so the
     /// receiver should accept the gap.
     #[says("{}", posts_label(posts))]
     #[detail("{}", posts.iter().map(|post| describe_post(post)).collect::<Vec<_>>().join("; "))]
     #[asks]
     #[bytes(120 * u32::try_from(posts.len()).unwrap_or(u32::MAX / 120))]
-    News { posts: Arc<[Arc<Post>]>, skip: bool },
+    Posts { posts: Arc<[Arc<Post>]>, skip: bool },
     /// A gossip request for missing posts. `counts` is the sender's version vector.
     #[says("gossip")]
     #[detail("asks for missing posts; the sender's version vector is [{}]", join_with(counts.iter(), ", "))]
     #[asks]
     #[routine]
-    Have { counts: Arc<[u32]> },
-    #[named("ask")]
+    Gossip { counts: Arc<[u32]> },
     #[says("lease request")]
     #[detail("asks to acquire or renew the lease")]
     #[asks]
     #[routine]
-    AskLease { number: u64 },
+    LeaseRequest { number: u64 },
     /// The time server grants the lease, in response to the `AskLease` with the same `number`. `epoch` increases with each new
     /// holder. `until` is the expiry time on the time server's wall clock.
     #[says("lease {epoch}")]
@@ -81,7 +79,7 @@ pub enum Message {
     #[says("{holder} holds the lease")]
     #[detail("the lease is refused because {holder} holds it")]
     #[routine]
-    Taken { holder: ActorId },
+    LeaseRefused { holder: ActorId },
     /// A client asks a server to perform `ask`; `number` is the client's request number. In a request to post, `told` holds the
     /// highest timestamps of the posts that the client has seen, if it has seen any.
     #[named(ask.kind())]

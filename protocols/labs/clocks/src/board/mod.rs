@@ -90,30 +90,23 @@ pub enum Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// It is time for a server to ask the time server for the current time.
-    #[named("poll")]
-    PollTimeServer,
+    Poll,
     /// A post's commit wait has ended.
     #[shown]
-    #[named("release")]
-    CommitWaitEnd,
+    CommitWait,
     /// Asks another server for missing posts.
     Gossip,
     /// Requests or renews the lease.
-    #[named("ask")]
-    RequestLease,
+    Renew,
     /// The lease expires.
     #[shown]
-    #[named("lapse")]
     LeaseExpiry,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Think,
+    Retry,
+    GiveUp,
 }
 
-#[sim::protocol(standard_layout, relations = lab::relations, nodes = 1 + settings.servers, roles = ["holder"], parse_verb = BoardClient::read)]
+#[sim::protocol(standard_layout, relations = lab::relations, nodes = 1 + settings.servers, roles = ["leaseholder"], parse_verb = BoardClient::read)]
 impl Protocol for MessageBoard {
     type Durable = DurableState;
     type Write = LogEntry;
@@ -136,6 +129,6 @@ impl Protocol for MessageBoard {
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
         let servers = cluster.running(Actor::server);
         let holders = servers.filter_map(|(id, server)| Some((server.lease_state().held_lease()?.epoch, id)));
-        holders.max().map(|(_, id)| id).filter(|_| role == "holder")
+        holders.max().map(|(_, id)| id).filter(|_| role == "leaseholder")
     }
 }

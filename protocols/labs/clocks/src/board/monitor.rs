@@ -19,8 +19,7 @@ use std::fmt::Display;
 
 /// Every order in which the message board can sort its posts. The monitor tracks all of them, because the user can switch on a
 /// bug that changes the order in the middle of a run.
-const ALL_SORT_ORDERS: [PostSortOrder; 4] =
-    [HybridTimestamp, LamportTimestamp, CommitTimestamp, WallClockTime];
+const ALL_SORT_ORDERS: [PostSortOrder; 4] = [Hybrid, Lamport, Commit, Wall];
 
 /// A summary of the posts that happened before some point: how many came from each server, and their highest timestamp on each
 /// clock.
@@ -128,7 +127,7 @@ pub struct Monitor {
 
 impl sim::Monitor<MessageBoard> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let (server_count, max_hybrid_clock_lead) = (settings.servers, settings.ahead);
+        let (server_count, max_hybrid_clock_lead) = (settings.servers, settings.max_offset);
         let node = TrackedServer { causal_past: CausalPast::new(server_count), ..TrackedServer::default() };
         let servers = settings.server_ids().map(|id| (id, node.clone())).collect();
         Self { server_count, max_hybrid_clock_lead, servers, ..Self::default() }
@@ -138,20 +137,20 @@ impl sim::Monitor<MessageBoard> for Monitor {
         Invariant::report_coverage(fact, report);
         match fact {
             Fact::Posted { post, order } => self.on_posted(at, post, *order, report),
-            Fact::Released { id, text, commit, .. } => self.on_post_published(me, *commit, *id, text),
-            Fact::Heard { post, hybrid, wall } => {
+            Fact::Published { id, text, commit, .. } => self.on_post_published(me, *commit, *id, text),
+            Fact::Received { post, hybrid, wall } => {
                 let past = self.causal_past_of(post.id);
                 let Some(node) = self.servers.get_mut(&me) else { return };
                 node.causal_past.merge(past.as_deref());
                 self.check_hybrid_clock_lead(me, post, *hybrid, *wall, report);
             }
-            Fact::Asked { number, .. } => self.on_request(me, *number),
-            Fact::Answered { post: Some(post), .. } => self.on_response(me, *post),
+            Fact::RequestSent { number, .. } => self.on_request(me, *number),
+            Fact::ResponseReceived { post: Some(post), .. } => self.on_response(me, *post),
 
             Fact::Granted { epoch, holder } => {
                 let previous = self.latest_leaseholder_with_epoch.replace((*epoch, *holder));
                 let has_changed = previous.is_some_and(|(_, before)| before != *holder);
-                report.goal_reached_if(has_changed, SometimesLeaseholderChange);
+                report.goal_reached_if(has_changed, LeaseChangesHands);
             }
             Fact::Pinned { epoch, text } => self.check_writer_holds_latest_lease(me, *epoch, text, report),
             _ => {}
@@ -162,10 +161,10 @@ impl sim::Monitor<MessageBoard> for Monitor {
     fn on_start(&mut self, _: Time, who: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let Some(Actor::Server(server)) = state else { return };
         let Some(node) = self.servers.get_mut(&who) else { return };
-        report.goal_reached_if(server.unpublished_posts().next().is_some(), SometimesPostRecovery);
+        report.goal_reached_if(server.unpublished_posts().next().is_some(), UnpublishedPostSurvivesCrash);
         let (found, seen) = (server.last_own_post_number(), node.recent_posts.len());
         node.recent_posts.retain(|seen| seen.post.id.number <= found);
-        report.goal_reached_if(node.recent_posts.len() < seen, SometimesUnsyncedPostLoss);
+        report.goal_reached_if(node.recent_posts.len() < seen, UnsyncedPostLost);
         let empty = || CausalPast::new(self.server_count);
         node.causal_past = node.recent_posts.back().map_or_else(empty, |seen| (*seen.causal_past).clone());
     }
@@ -224,7 +223,7 @@ impl Monitor {
         let Some(node) = self.servers.get_mut(&post.id.origin) else { return };
         let known = &node.causal_past.post_counts;
         let has_news = |told: &CausalPast| told.post_counts.partial_cmp(known).is_none_or(Ordering::is_gt);
-        report.goal_reached_if(asked.is_some_and(has_news), SometimesRelayedTimestamp);
+        report.goal_reached_if(asked.is_some_and(has_news), ClientCarriesNewTimestamps);
         node.causal_past.merge(asked);
         node.causal_past.post_counts.tick(Settings::server_index(post.id.origin));
         let (Post { id, client, text, stamps, .. }, past) = (&**post, &node.causal_past);
@@ -240,7 +239,7 @@ impl Monitor {
             let sentence = format!(
                 "the board lists {client}'s post “{text}” before {earlier} ({before}) that causally precedes it"
             );
-            report.violation(CausalOrderRespected, sentence);
+            report.violation(CausalOrder, sentence);
             report.concerns(&(client, post_subjects(post), before, found.map(|it| &*it.text)));
         }
         let mut report_inversion =
@@ -255,11 +254,11 @@ impl Monitor {
             };
         if let Some(before) = past.max_lamport_timestamp.filter(|before| *before >= stamps.lamport) {
             let earlier = find_earlier(&|it| it.stamps.lamport == before);
-            report_inversion(LamportClockRespectsCausality, "Lamport", &stamps.lamport, earlier, &before);
+            report_inversion(LamportClockCondition, "Lamport", &stamps.lamport, earlier, &before);
         }
         if let Some(before) = past.max_hybrid_timestamp.filter(|before| *before >= stamps.hybrid) {
             let earlier = find_earlier(&|it| it.stamps.hybrid == before);
-            report_inversion(HybridClockRespectsCausality, "hybrid", &stamps.hybrid, earlier, &before);
+            report_inversion(HybridClockCondition, "hybrid", &stamps.hybrid, earlier, &before);
         }
         let (vector, history) = (&stamps.vector, &past.post_counts);
         let is_wrong = history != vector && !(past.may_be_incomplete && history < vector);
@@ -273,17 +272,17 @@ impl Monitor {
             let sentence = format!(
                 "post {id} “{text}” has vector timestamp {vector}, but its causal history is {history}{gap}"
             );
-            report.violation(VectorClockMatchesCausalPast, sentence);
+            report.violation(VectorClockCondition, sentence);
             report.concerns(&(post_subjects(post), found.map(post_subjects)));
         }
-        report.goal_reached_if(past.max_wall_time > Some(stamps.wall), SometimesWallClockInversion);
+        report.goal_reached_if(past.max_wall_time > Some(stamps.wall), CausalityInverted);
         let last = node.recent_posts.back().map(|seen| &seen.post);
         if let Some(last) = last.filter(|last| last.stamps.wall > stamps.wall) {
             let sentence = format!(
                 "{}'s wall clock went backwards, from {} for post {} to {} for post {id}",
                 id.origin, last.stamps.wall, last.id, stamps.wall
             );
-            report.violation(WallClockMonotonic, sentence);
+            report.violation(MonotonicTimestamps, sentence);
             report.concerns(&(post_subjects(post), post_subjects(last)));
         }
         node.causal_past.raise_max_timestamps(post);
@@ -304,12 +303,12 @@ impl Monitor {
     ) {
         let Some(node) = self.servers.get_mut(&server) else { return };
         node.max_wall_clock_reading = node.max_wall_clock_reading.max(wall);
-        report.goal_reached_if(hybrid.count > 0, SometimesHybridCounterIncrements);
+        report.goal_reached_if(hybrid.count > 0, HybridClockUsesCounter);
         if hybrid.latest > node.max_wall_clock_reading + self.max_hybrid_clock_lead {
             let by = format_nanos(to_signed_nanos(hybrid.latest.since(node.max_wall_clock_reading)));
             let sentence =
                 format!("{server}'s hybrid clock is {by} ahead of the highest reading of its wall clock");
-            report.violation(HybridClockLeadIsBounded, sentence);
+            report.violation(BoundedOffset, sentence);
             report.concerns(&(server, post_subjects(post)));
         }
     }
@@ -320,7 +319,7 @@ impl Monitor {
         let (id, interval) = (post.id, post.stamps.interval);
         let Some(time) = report.reference_actor_time() else { return };
         let is_outside = interval.earliest > time || interval.latest < time;
-        report.violation_if(is_outside, TrueTimeBoundsRealTime, || {
+        report.violation_if(is_outside, IntervalAccuracy, || {
             let error = format_nanos(
                 to_signed_nanos(interval.earliest.since(time).max(time.since(interval.latest))).max(1_000),
             );
@@ -353,7 +352,7 @@ impl Monitor {
             report.concerns(&(post_subjects(post), earlier_id, &**earlier_text));
         }
         let is_inverted = self.max_published_hybrid_timestamp > Some(stamps.hybrid);
-        report.goal_reached_if(is_inverted, SometimesHybridRealTimeInversion);
+        report.goal_reached_if(is_inverted, HybridClocksMissRealTimeOrder);
     }
 
     /// Reports the test coverage goals that a new post reaches together with recent concurrent posts. One such goal is that two
@@ -361,12 +360,12 @@ impl Monitor {
     fn report_concurrent_post_coverage(&mut self, post: &Arc<Post>, report: &mut MonitorReport) {
         let (earlier, b) = (self.recent_posts.iter().map(|other| &other.stamps), &post.stamps);
         for a in earlier.filter(|a| a.vector.partial_cmp(&b.vector).is_none()) {
-            report.goal_reached(SometimesConcurrentPosts);
-            report.goal_reached_if(a.lamport != b.lamport, SometimesLamportOrdersConcurrentPosts);
+            report.goal_reached(TwoPostsConcurrent);
+            report.goal_reached_if(a.lamport != b.lamport, LamportClocksOrderConcurrentPosts);
             let is_before = a.interval.ends_before(&b.interval);
-            report.goal_reached_if(is_before, SometimesDisjointTrueTimeIntervals);
+            report.goal_reached_if(is_before, TruetimeOrdersConcurrentPosts);
             let overlaps = !is_before && !b.interval.ends_before(&a.interval);
-            report.goal_reached_if(overlaps, SometimesTrueTimeOverlap);
+            report.goal_reached_if(overlaps, IntervalsOverlap);
         }
         push_bounded(&mut self.recent_posts, Arc::clone(post), MAX_POSTS_CHECKED_FOR_CONCURRENCY);
     }
@@ -395,7 +394,7 @@ impl Monitor {
                 "{server} served a write (pinning the post “{post_text}”) under lease {epoch}, after lease {newest} had \
                  been granted to {holder}"
             );
-            report.violation(AtMostOneLeaseholder, sentence);
+            report.violation(LeaseExclusivity, sentence);
             // An epoch is a plain number, so it is a subject only as a fact's field.
             let leases = [Fact::Granted { epoch, holder: server }, Fact::Granted { epoch: newest, holder }];
             report.concerns(&(post_text, leases));

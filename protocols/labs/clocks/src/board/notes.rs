@@ -8,16 +8,16 @@ use sim::Parameters;
 /// or behaviour that the run actually uses.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     // Unlike `Settings::of`, this leaves the rates in ppm and does not cap them.
-    let Settings { drift, doubt_rate, order, potholes, .. } = Settings::read(parameters);
+    let Settings { drift, uncertainty_rate, order, potholes, .. } = Settings::read(parameters);
     let mut notes = Vec::new();
-    if drift * 2 > doubt_rate {
-        let limit = doubt_rate / 2;
+    if drift * 2 > uncertainty_rate {
+        let limit = uncertainty_rate / 2;
         notes.push(format!(
-            "drift={drift} exceeds half of uncertainty_rate={doubt_rate}, so clocks drift by at most {limit} \
+            "drift={drift} exceeds half of uncertainty_rate={uncertainty_rate}, so clocks drift by at most {limit} \
              ppm."
         ));
     }
-    if potholes.order_by_wall && order != PostSortOrder::HybridTimestamp {
+    if potholes.order_by_wall && order != PostSortOrder::Hybrid {
         notes.push(
             "order_by_wall=on overrides the order setting, so the message board is sorted by wall-clock time.".to_owned(),
         );

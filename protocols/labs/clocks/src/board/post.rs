@@ -80,16 +80,12 @@ impl MaxSeenTimestamps {
 /// The timestamp that the board is sorted by.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Choice)]
 pub enum PostSortOrder {
-    #[named("hybrid")]
-    HybridTimestamp,
-    #[named("lamport")]
-    LamportTimestamp,
-    #[named("commit")]
-    CommitTimestamp,
+    Hybrid,
+    Lamport,
+    Commit,
     /// Selected only by the `order_by_wall` bug.
     #[hidden]
-    #[named("wall")]
-    WallClockTime,
+    Wall,
 }
 
 /// A post's sort key on the board: a timestamp, with ties broken by post ID.

@@ -32,17 +32,17 @@ pub(super) fn find_causal_order_violations(
             };
             if a.stamps.lamport >= b.stamps.lamport {
                 let problem = "the earlier post does not have a smaller Lamport timestamp";
-                report(LamportClockRespectsCausality, problem);
+                report(LamportClockCondition, problem);
             }
             if a.stamps.hybrid >= b.stamps.hybrid {
                 let problem = "the earlier post does not have a smaller hybrid timestamp";
-                report(HybridClockRespectsCausality, problem);
+                report(HybridClockCondition, problem);
             }
             if settings.sort_key(a) >= settings.sort_key(b) {
-                report(CausalOrderRespected, "the message board does not list the earlier post first");
+                report(CausalOrder, "the message board does not list the earlier post first");
             }
             if a.id.origin == b.id.origin && a.stamps.wall > b.stamps.wall {
-                report(WallClockMonotonic, "the earlier post has a later wall-clock timestamp");
+                report(MonotonicTimestamps, "the earlier post has a later wall-clock timestamp");
             }
         }
     }

@@ -78,9 +78,9 @@ impl Server {
         let mut posts_by_origin = vec![PostBuffer::default(); usize::from(servers)];
         let (seen, unpublished): (Vec<_>, _) = log.posts.iter().partition(|it| it.id.number <= log.told);
         seen.into_iter().for_each(|post| posts_by_origin[usize::from(server_index)].push(Arc::clone(post)));
-        context.report_fact(Fact::Serves { posts: log.posts.last_post_number() });
-        context.set_timer(Timer::PollTimeServer, Span(1));
-        context.set_timer(Timer::Gossip, context.settings().gossip);
+        context.report_fact(Fact::ServerStarted { posts: log.posts.last_post_number() });
+        context.set_timer(Timer::Poll, Span(1));
+        context.set_timer(Timer::Gossip, context.settings().gossip_interval);
         let already_durable = |post: &Arc<Post>| UnpublishedPost { post: Arc::clone(post), sync: None };
         Self {
             server_index,
@@ -154,10 +154,10 @@ impl Server {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(Timer::PollTimeServer) => self.poll_time_server(context),
-            Event::Timer(Timer::CommitWaitEnd) => self.publish_ready_posts(context),
+            Event::Timer(Timer::Poll) => self.poll_time_server(context),
+            Event::Timer(Timer::CommitWait) => self.publish_ready_posts(context),
             Event::Timer(Timer::Gossip) => self.send_gossip_request(context),
-            Event::Timer(Timer::RequestLease) => self.lease_state.request_lease(context),
+            Event::Timer(Timer::Renew) => self.lease_state.request_lease(context),
             Event::Timer(Timer::LeaseExpiry) => {
                 let wall = self.read_wall_clock(context);
                 self.lease_state.on_expiry_timer(wall, context);
@@ -174,16 +174,16 @@ impl Server {
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
-            Message::Told { number, sent, received, answered } if number == self.last_time_poll_number => {
+            Message::Time { number, sent, received, answered } if number == self.last_time_poll_number => {
                 let exchange = NtpExchange { sent, received, answered, heard: context.monotonic_time() };
                 self.on_time_response(&exchange, context);
             }
-            Message::News { posts, skip } => self.on_replicated_posts(&posts, skip, context),
-            Message::Have { counts } => self.on_gossip_request(from, &counts, context),
+            Message::Posts { posts, skip } => self.on_replicated_posts(&posts, skip, context),
+            Message::Gossip { counts } => self.on_gossip_request(from, &counts, context),
             Message::Lease { number, epoch, until } => {
                 self.lease_state.on_lease_granted(number, epoch, until, context)
             }
-            Message::Taken { holder } => self.lease_state.on_lease_refused(holder),
+            Message::LeaseRefused { holder } => self.lease_state.on_lease_refused(holder),
             Message::Request { number, ask, told } => match ask {
                 ClientRequest::Post(text) => self.on_post(from, number, text, told.as_deref(), context),
                 ClientRequest::Read => self.on_read(from, number, context),
@@ -238,9 +238,9 @@ Some(epoch) if let Some(held) = expired => format!("pins the post “{text}”, 
     // --- timestamping ---
 
     /// Reads this server's wall clock, including the correction from synchronising with the time server. The reading can go
-    /// backwards only with the `set_back` bug.
+    /// backwards only with the `step_backwards` bug.
     fn read_wall_clock(&mut self, context: &mut Context<'_>) -> Time {
-        let may_go_back = context.settings().potholes.set_back;
+        let may_go_back = context.settings().potholes.step_backwards;
         let last = self.wall_clock.last_reading();
         let now = self.wall_clock.read(context.wall_clock(), context.monotonic_time(), may_go_back);
         if now < last {
@@ -257,11 +257,11 @@ Some(epoch) if let Some(held) = expired => format!("pins the post “{text}”, 
     }
 
     /// Returns how far the hybrid timestamp `stamp` is ahead of the wall-clock reading `wall`, if that is too far to accept. The
-    /// limit is the `ahead` setting. Returns `None` if the timestamp is within the limit, or if the `follow_any_clock` bug
+    /// limit is the `max_offset` setting. Returns `None` if the timestamp is within the limit, or if the `no_max_offset` bug
     /// disables the check.
     fn excessive_clock_lead(&self, stamp: HybridClock, wall: Time, context: &Context<'_>) -> Option<Span> {
         let ahead = stamp.latest.since(wall);
-        (ahead > context.settings().ahead && !context.settings().potholes.follow_any_clock).then_some(ahead)
+        (ahead > context.settings().max_offset && !context.settings().potholes.no_max_offset).then_some(ahead)
     }
 
     /// Merges received timestamps into the logical clocks.
@@ -337,7 +337,7 @@ Some(epoch) if let Some(held) = expired => format!("pins the post “{text}”, 
         let Timestamps { wall, lamport, vector, hybrid, interval, commit } = stamps;
         let Settings { potholes, apart, .. } = *context.settings();
         let uncertainty = |it: &TimeInterval| fact::format_nanos(fact::to_signed_nanos(it.uncertainty()));
-        if potholes.doubt_stands_still
+        if potholes.fixed_uncertainty
             && let Some(wider) = self.truetime.now(context.monotonic_time(), apart)
         {
             context.rule("synchronise", || format!("still assumes an uncertainty of ±{} for “{text}”, instead of widening it to ±{} for the drift \
@@ -358,7 +358,7 @@ format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lampo
     /// Handles a duplicate request. Repeats the response, unless the post is still pending and will be
     /// acknowledged later.
     fn on_duplicate_post(&mut self, client: ActorId, request: u64, context: &mut Context<'_>) {
-        context.report_fact(Fact::Recognised { client, number: request });
+        context.report_fact(Fact::Duplicate { client, number: request });
         let last = self.last_outcome_by_client.get(&client);
         let Some(known) = last.filter(|known| known.number == request) else { return };
         let Some(post) = &known.post else { return send_rejection_once_durable(client, request, context) };
@@ -384,7 +384,7 @@ format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lampo
                             now.earliest
                         )
                     });
-                    return context.set_timer(Timer::CommitWaitEnd, wait);
+                    return context.set_timer(Timer::CommitWait, wait);
                 }
             }
             let Some(UnpublishedPost { post, .. }) = self.unpublished_posts.pop_front() else { return };
@@ -395,10 +395,10 @@ format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lampo
                 format!("publishes “{text}” {wait} waiting until {commit} has certainly passed")
             });
             context.concerns(&(post.id, &text));
-            context.report_fact(Fact::Released { id: post.id, text, commit, waited });
+            context.report_fact(Fact::Published { id: post.id, text, commit, waited });
             let answer = Response::Posted(Arc::clone(&post));
             context.send(post.client, Message::Reply { number: post.request, answer });
-            let news = Message::News { posts: [Arc::clone(&post)].into(), skip: false };
+            let news = Message::Posts { posts: [Arc::clone(&post)].into(), skip: false };
             context.broadcast(self.other_servers(context), &news);
             self.posts_by_origin[usize::from(self.server_index)].push(post);
         }
@@ -446,7 +446,7 @@ format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lampo
             format!("advances to Lamport {lamport}, vector {vector} and hybrid {hybrid}")
         });
         context.concerns(&(post.id, &post.text));
-        context.report_fact(Fact::Heard { post: Arc::clone(post), hybrid: self.hybrid_clock, wall });
+        context.report_fact(Fact::Received { post: Arc::clone(post), hybrid: self.hybrid_clock, wall });
         self.posts_by_origin[usize::from(Settings::server_index(post.id.origin))].push(Arc::clone(post));
         true
     }
@@ -454,12 +454,12 @@ format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lampo
     // --- anti-entropy ---
 
     fn send_gossip_request(&mut self, context: &mut Context<'_>) {
-        context.set_timer(Timer::Gossip, context.settings().gossip);
+        context.set_timer(Timer::Gossip, context.settings().gossip_interval);
         let others = self.other_servers(context);
         let pick = context.new_rng().random_below(others.len() as u64);
         let Some(other) = others.get(pick as usize) else { return };
         let counts = self.posts_by_origin.iter().map(PostBuffer::last_post_number).collect();
-        context.send(*other, Message::Have { counts });
+        context.send(*other, Message::Gossip { counts });
     }
 
     /// Sends another server the posts that are missing from its version vector.
@@ -468,7 +468,7 @@ format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lampo
         for (shelf, count) in shelves.filter(|(shelf, count)| shelf.last_post_number() > *count) {
             let posts = shelf.posts_after(count).take(MAX_POSTS_PER_MESSAGE).cloned().collect();
             let skip = shelf.oldest_buffered_post_number() > count + 1;
-            context.send(from, Message::News { posts, skip });
+            context.send(from, Message::Posts { posts, skip });
         }
     }
 
@@ -479,13 +479,13 @@ format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lampo
         let known = self.truetime_now(context);
         if let Some(now) = known {
             let behind = self.nanos_behind_time_server(context);
-            context.report_fact(Fact::Doubts { doubt: now.uncertainty(), behind });
+            context.report_fact(Fact::Uncertainty { doubt: now.uncertainty(), behind });
         }
         let (number, sent) = (self.last_time_poll_number, context.monotonic_time());
         context.send(Settings::TIME_SERVER, Message::Poll { number, sent });
-        let poll = context.settings().poll;
+        let poll = context.settings().poll_interval;
         let interval = if known.is_some() { poll } else { poll.min(INITIAL_TIME_SYNC_INTERVAL) };
-        context.set_timer(Timer::PollTimeServer, interval);
+        context.set_timer(Timer::Poll, interval);
     }
 
     /// Estimates how many nanoseconds this server's corrected wall clock is behind the time server's clock. The result is
@@ -504,10 +504,10 @@ format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lampo
         let settings = context.settings();
         self.truetime.add_exchange(exchange, settings.rate);
         let behind = self.nanos_behind_time_server(context);
-        let small =
-            behind.unsigned_abs() <= settings.step_over.0 && settings.adjust == ClockCorrectionPolicy::Slew;
-        let (method, how) = match (settings.potholes.set_back, small, behind < 0) {
-            (false, true, _) => (ClockCorrectionMethod::Slewed(settings.slew), ClockCorrection::Slewed),
+        let small = behind.unsigned_abs() <= settings.step_threshold.0
+            && settings.adjust == ClockCorrectionPolicy::Slew;
+        let (method, how) = match (settings.potholes.step_backwards, small, behind < 0) {
+            (false, true, _) => (ClockCorrectionMethod::Slewed(settings.slew_rate), ClockCorrection::Slewed),
             (_, _, false) => (ClockCorrectionMethod::Stepped, ClockCorrection::Stepped),
             (true, _, true) => (ClockCorrectionMethod::Stepped, ClockCorrection::SteppedBackwards),
             (false, false, true) => (ClockCorrectionMethod::Stepped, ClockCorrection::FrozenUntilCaughtUp),
@@ -516,7 +516,7 @@ format!("timestamps the post “{text}” with wall clock {wall}, Lamport {lampo
         self.read_wall_clock(context);
         self.wall_clock.apply_correction(behind, context.monotonic_time(), method);
         if let Some(now) = self.truetime_now(context) {
-            context.report_fact(Fact::Doubts { doubt: now.uncertainty(), behind });
+            context.report_fact(Fact::Uncertainty { doubt: now.uncertainty(), behind });
         }
         if behind.unsigned_abs() >= MIN_REPORTED_CLOCK_CORRECTION_NANOS {
             context.rule("synchronise", || {
@@ -550,7 +550,7 @@ fn explain_excessive_lead(
     wall: Time,
     context: &mut Context<'_>,
 ) {
-    let (ahead, limit) = (stamp.latest.since(wall), context.settings().ahead);
+    let (ahead, limit) = (stamp.latest.since(wall), context.settings().max_offset);
     if ahead > limit {
         context.rule("merge", || {
             format!(

@@ -17,7 +17,7 @@ pub enum ClockCorrectionPolicy {
     Step,
 }
 
-/// The settings of a run. [`Settings::of`] converts `drift` and `slew` from ppm to parts per billion.
+/// The settings of a run. [`Settings::of`] converts `drift` and `slew_rate` from ppm to parts per billion.
 #[derive(Clone, Debug, sim::Settings)]
 pub struct Settings {
     /// The number of servers that host the message board, not counting the time server, n1.
@@ -28,11 +28,11 @@ pub struct Settings {
     pub clients: u16,
     /// How often each server synchronises with the time server.
     #[span(1s, 50ms..=60s)]
-    pub poll: Span,
+    pub poll_interval: Span,
     /// Twice the maximum drift that any clock is assumed to have. Between synchronisations, uncertainty grows at this
     /// rate, plus a small margin because a slow clock undercounts elapsed time.
     #[count(2000, 0..=100_000, "ppm")]
-    pub doubt_rate: i64,
+    pub uncertainty_rate: i64,
     /// The maximum natural drift of a server's clock. It is capped at half of uncertainty_rate.
     #[count(400, 0..=50_000, "ppm")]
     pub drift: i64,
@@ -45,24 +45,24 @@ pub struct Settings {
     pub adjust: ClockCorrectionPolicy,
     /// How much faster or slower a clock runs while it is being slewed.
     #[count(50_000, 500..=500_000, "ppm")]
-    pub slew: i64,
+    pub slew_rate: i64,
     /// Errors above this threshold are not slewed. A clock that is behind jumps forward, and a clock that is ahead is
     /// held until real time catches up.
     #[span(128ms, 0s..=10s)]
-    pub step_over: Span,
+    pub step_threshold: Span,
     /// A server rejects a hybrid timestamp that is more than this far ahead of its own wall clock.
     #[span(500ms, 1ms..=60s)]
-    pub ahead: Span,
+    pub max_offset: Span,
     /// The timestamps that order the message board: “hybrid” for hybrid logical clocks, “lamport” for Lamport clocks or
     /// “commit” for TrueTime commit timestamps.
     #[choice]
     pub order: PostSortOrder,
     /// How long a lease lasts. Only the leaseholder may pin posts.
     #[span(2s, 100ms..=60s)]
-    pub lease: Span,
+    pub lease_duration: Span,
     /// How often a server asks another server for posts that it may have missed.
     #[span(500ms, 20ms..=60s)]
-    pub gossip: Span,
+    pub gossip_interval: Span,
     #[common(2ms)]
     pub latency_min: Span,
     #[common(8ms)]
@@ -72,11 +72,11 @@ pub struct Settings {
     #[common(4ms)]
     pub sync_max: Span,
     #[common(20us)]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common(300ms)]
-    pub think: Span,
+    pub think_time: Span,
     /// The percentage of background requests that read the message board.
     #[count(20, 0..=50, "%")]
     pub reads: u64,
@@ -86,14 +86,14 @@ pub struct Settings {
     #[common(500ms)]
     pub timeout: Span,
     #[common(4s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     /// The maximum drift of any clock for which the uncertainty bound holds, in parts per billion.
     #[derived]
     pub drift_limit: i64,
     /// The maximum relative drift of two such clocks, in parts per billion.
     #[derived]
     pub apart: i64,
-    /// The growth rate of the uncertainty. It equals `apart`, or 0 with the `doubt_stands_still` bug.
+    /// The growth rate of the uncertainty. It equals `apart`, or 0 with the `fixed_uncertainty` bug.
     #[derived]
     pub rate: i64,
     #[potholes]
@@ -104,33 +104,33 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The message board is sorted by wall-clock timestamps, which can contradict causality.
-    #[breaks("Order posts by wall clock", CausalOrderRespected)]
+    #[breaks("Order posts by wall clock", CausalOrder)]
     pub order_by_wall: bool,
     /// A server sets its wall clock back when the clock is ahead, or when the machine's clock is set back.
-    #[breaks("Let clocks go backwards", WallClockMonotonic)]
-    pub set_back: bool,
+    #[breaks("Let clocks go backwards", MonotonicTimestamps)]
+    pub step_backwards: bool,
     /// The leaseholder and the time server each check the lease's expiry against their own wall clock instead of a
     /// monotonic clock.
-    #[breaks("Time leases by wall clock", AtMostOneLeaseholder)]
-    pub lease_on_wall: bool,
+    #[breaks("Time leases by wall clock", LeaseExclusivity)]
+    pub wall_clock_lease: bool,
     /// A hybrid clock adopts every timestamp that it receives, however far ahead it is.
-    #[breaks("No limit on clock offset", HybridClockLeadIsBounded)]
-    pub follow_any_clock: bool,
+    #[breaks("No limit on clock offset", BoundedOffset)]
+    pub no_max_offset: bool,
     /// A server acknowledges and publishes a post without waiting for its commit timestamp to pass.
     #[breaks("Skip commit wait", ExternalConsistency)]
     pub no_commit_wait: bool,
     /// Clients do not pass on the timestamps that they have seen, so causality is tracked only between servers.
     #[breaks(
         "Clients drop timestamps",
-        CausalOrderRespected,
-        LamportClockRespectsCausality,
-        VectorClockMatchesCausalPast,
-        HybridClockRespectsCausality
+        CausalOrder,
+        LamportClockCondition,
+        VectorClockCondition,
+        HybridClockCondition
     )]
-    pub clients_unstamped: bool,
+    pub clients_drop_timestamps: bool,
     /// A server does not widen its TrueTime interval between synchronisations, as if its clock could not drift.
-    #[breaks("Uncertainty never grows", ExternalConsistency, TrueTimeBoundsRealTime)]
-    pub doubt_stands_still: bool,
+    #[breaks("Uncertainty never grows", ExternalConsistency, IntervalAccuracy)]
+    pub fixed_uncertainty: bool,
 }
 
 impl Settings {
@@ -140,13 +140,13 @@ impl Settings {
 
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
-        settings.drift_limit = settings.doubt_rate * 500;
+        settings.drift_limit = settings.uncertainty_rate * 500;
         settings.apart = max_relative_drift_ppb(settings.drift_limit);
-        settings.rate = if settings.potholes.doubt_stands_still { 0 } else { settings.apart };
+        settings.rate = if settings.potholes.fixed_uncertainty { 0 } else { settings.apart };
         settings.drift = (settings.drift * 1_000).min(settings.drift_limit);
-        settings.slew *= 1_000;
+        settings.slew_rate *= 1_000;
         if settings.potholes.order_by_wall {
-            settings.order = PostSortOrder::WallClockTime;
+            settings.order = PostSortOrder::Wall;
         }
         settings
     }
@@ -188,17 +188,17 @@ impl Settings {
 
     /// A post's sort key under `order`.
     pub fn sort_key_for_order(order: PostSortOrder, post: &Post) -> SortKey {
-        use PostSortOrder::{CommitTimestamp, HybridTimestamp, LamportTimestamp, WallClockTime};
+        use PostSortOrder::{Commit, Hybrid, Lamport, Wall};
         let (major, minor) = match order {
-            HybridTimestamp => (post.stamps.hybrid.latest.0, post.stamps.hybrid.count),
-            LamportTimestamp => (post.stamps.lamport.0, 0),
-            CommitTimestamp => (post.stamps.commit.0, 0),
-            WallClockTime => (post.stamps.wall.0, 0),
+            Hybrid => (post.stamps.hybrid.latest.0, post.stamps.hybrid.count),
+            Lamport => (post.stamps.lamport.0, 0),
+            Commit => (post.stamps.commit.0, 0),
+            Wall => (post.stamps.wall.0, 0),
         };
         SortKey { major, minor, id: post.id }
     }
 
-    /// Whether the clients' `give_up` timeout is long enough for a post to complete: a round trip, a disk sync, and a commit wait
+    /// Whether the clients' `client_deadline` timeout is long enough for a post to complete: a round trip, a disk sync, and a commit wait
     /// of twice the clock uncertainty. The uncertainty comes from one exchange with the time server plus the drift until the
     /// next.
     pub fn timeouts_allow_progress(&self) -> bool {
@@ -206,12 +206,12 @@ impl Settings {
     }
 
     pub(super) fn progress_relations(&self) -> [Relation; 1] {
-        let drift = Span(scale_by_ppb(self.poll.0, self.apart).unsigned_abs());
+        let drift = Span(scale_by_ppb(self.poll_interval.0, self.apart).unsigned_abs());
         [Relation::above(
             "client_deadline",
-            self.give_up,
+            self.client_deadline,
             "the longest response time",
-            self.latency_max * 6 + self.sync_max * 2 + drift * 2 + self.work * 12,
+            self.latency_max * 6 + self.sync_max * 2 + drift * 2 + self.processing_time * 12,
         )]
     }
 
@@ -219,10 +219,10 @@ impl Settings {
     /// synchronisation, commit wait, and the expiry of a lease whose holder no longer knows that it holds it.
     pub fn recovery_time_bound(&self) -> Span {
         let doubt = Span(self.apart.unsigned_abs() / 1_000 * 60_000);
-        self.lease * 4
-            + self.poll * 2
+        self.lease_duration * 4
+            + self.poll_interval * 2
             + self.timeout * 4
-            + self.think * 2
+            + self.think_time * 2
             + (self.latency_max + self.sync_max) * 12
             + doubt
             + Span::secs(1)

@@ -52,7 +52,7 @@ impl TimeServer {
 
     /// Builds a lease that starts now and lasts for the full lease duration.
     fn new_grant(epoch: u64, holder: ActorId, context: &Context<'_>) -> LeaseGrant {
-        let duration = context.settings().lease;
+        let duration = context.settings().lease_duration;
         let (until, until_wall) = (context.monotonic_time() + duration, context.wall_clock() + duration);
         LeaseGrant { epoch, holder, until, until_wall }
     }
@@ -67,9 +67,9 @@ impl TimeServer {
         match *message {
             Message::Poll { number, sent } => {
                 let received = context.monotonic_time();
-                context.send(from, Message::Told { number, sent, received, answered: received });
+                context.send(from, Message::Time { number, sent, received, answered: received });
             }
-            Message::AskLease { number } => self.on_lease_request(from, number, context),
+            Message::LeaseRequest { number } => self.on_lease_request(from, number, context),
             _ => {}
         }
     }
@@ -80,7 +80,7 @@ impl TimeServer {
             context.rule("grant", || {
                 format!("refuses the lease because {holder}'s lease {epoch} has not expired")
             });
-            return context.send(from, Message::Taken { holder });
+            return context.send(from, Message::LeaseRefused { holder });
         }
         let epoch = self.latest_grant.map_or(1, |it| if it.holder == from { it.epoch } else { it.epoch + 1 });
         let grant = Self::new_grant(epoch, from, context);
@@ -100,7 +100,7 @@ Some(LeaseGrant { holder, until, until_wall, .. }) if until > now => format!("gr
     }
 
     fn has_lease_expired(grant: &LeaseGrant, context: &Context<'_>) -> bool {
-        if context.settings().potholes.lease_on_wall {
+        if context.settings().potholes.wall_clock_lease {
             context.wall_clock() >= grant.until_wall
         } else {
             context.monotonic_time() >= grant.until

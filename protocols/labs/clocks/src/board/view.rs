@@ -45,14 +45,14 @@ fn describe_server(server: &Server, durable: &DurableState, view: &mut ActorView
     if !waiting.is_empty() {
         view.subline = format!("waiting to publish {}", waiting.join(", "));
     }
-    view.add_field("wall", "last wall-clock reading", server.wall_clock().last_reading(), "heard");
+    view.add_field("wall", "last wall-clock reading", server.wall_clock().last_reading(), "received");
     view.add_field("lamport", "Lamport clock", lamport, "posted");
-    view.add_field("vector", "vector clock", vector, "heard");
-    view.add_field("hybrid", "hybrid clock", hybrid, "heard");
+    view.add_field("vector", "vector clock", vector, "received");
+    view.add_field("hybrid", "hybrid clock", hybrid, "received");
     let is_synchronised = if server.truetime().is_synchronised() { "yes" } else { "no" };
-    view.add_field("time", "clock synchronised", is_synchronised, "doubts");
+    view.add_field("synchronised", "clock synchronised", is_synchronised, "uncertainty");
     let known: u32 = server.posts_by_origin().iter().map(|shelf| shelf.last_post_number()).sum();
-    view.add_field("posts", "known posts", known, "heard");
+    view.add_field("posts", "known posts", known, "received");
     view.add_field("pending", "unpublished posts", waiting.len(), "posted");
     view.add_field("logged", "own posts saved to disk", durable.posts.last_post_number(), "posted");
     if let Some(held) = held {
@@ -67,7 +67,7 @@ fn describe_client(client: &Client<BoardClient>, view: &mut ActorView) {
     client.fill_view(view, |request| request.request.label());
     if let Some(told) = client.memory.seen_timestamps() {
         let stamps = format!("Lamport {}, vector {}, hybrid {}", told.lamport, told.vector, told.hybrid);
-        view.add_field("told", "latest timestamps seen", stamps, "answered");
+        view.add_field("seen", "latest timestamps seen", stamps, "response-received");
     }
 }
 
@@ -86,7 +86,7 @@ pub(super) fn clocks_of_running_servers<'a>(
         let server = cluster.actor_state(id)?.server()?;
         let clock = cluster.clock(id)?;
         let (monotonic, wall) = (clock.monotonic_time(cluster.now), clock.wall_clock(cluster.now));
-        let reading = server.wall_clock().peek_reading(wall, monotonic, settings.potholes.set_back);
+        let reading = server.wall_clock().peek_reading(wall, monotonic, settings.potholes.step_backwards);
         Some((id, server, reading, server.truetime().now(monotonic, settings.rate)))
     })
 }

@@ -61,11 +61,11 @@ fn describe_violation<'a>(
 ) -> Option<(Option<&'a Post>, String)> {
     let violation = past.shown_violation()?;
     let is = |invariant: Invariant| violation.id == invariant.name();
-    if is(AtMostOneLeaseholder) {
+    if is(LeaseExclusivity) {
         let note = "A server pinned a post under a lease that had already passed to another server.";
         return Some((None, note.to_owned()));
     }
-    if is(HybridClockLeadIsBounded) {
+    if is(BoundedOffset) {
         return Some((None, "A hybrid clock followed a timestamp from far in the future.".to_owned()));
     }
     let ((_, post), earlier) = posts.split_last()?;
@@ -74,16 +74,16 @@ fn describe_violation<'a>(
         let other = earlier.iter().rfind(|(_, other)| is_later(other));
         other.map_or("an earlier post".to_owned(), |(_, other)| format!("“{}”", other.text))
     };
-    let note = if is(WallClockMonotonic) {
+    let note = if is(MonotonicTimestamps) {
         format!(
             "{server}'s clock went backwards, so “{text}” has an earlier wall-clock time than its previous post."
         )
-    } else if is(TrueTimeBoundsRealTime) {
+    } else if is(IntervalAccuracy) {
         format!("The true time was outside {server}'s TrueTime interval when it timestamped “{text}”.")
     } else if is(ExternalConsistency) {
         let other = overtaken(&|other| other.stamps.commit >= post.stamps.commit);
         format!("“{text}” was posted after {other} was published, but has the smaller commit timestamp.")
-    } else if is(CausalOrderRespected) {
+    } else if is(CausalOrder) {
         let other = overtaken(&|other| settings.sort_key(other) > settings.sort_key(post));
         format!("“{text}” was written after seeing {other}, but its timestamp sorts it first.")
     } else {
@@ -118,7 +118,7 @@ fn space_time_panel(
         let clock = error.map_or("down".to_owned(), |it| format!("clock {}", view::describe_offset(it)));
         let heading = match cluster.settings.order {
             // Lamport timestamps do not depend on the wall clocks.
-            PostSortOrder::LamportTimestamp => format!("server {server}"),
+            PostSortOrder::Lamport => format!("server {server}"),
             _ => format!("server {server}\n{clock}"),
         };
         lanes.lanes.push(past.lane_with_downtime(&heading, server, period));
@@ -141,8 +141,8 @@ fn add_post_messages(past: &TraceSoFar<'_>, lanes: &mut Swimlanes, posts: &[Time
     let shown = |id| posts.iter().map(|(_, post)| *post).find(|post| post.id == id);
     for (at, _, event, fact) in past.facts_with_events::<Fact>((lanes.start_time, lanes.end_time)) {
         let (post, messages) = match fact {
-            Fact::Heard { post, .. } => (shown(post.id), Vec::from_iter(past.message_handled_in(event))),
-            Fact::Released { id, .. } => {
+            Fact::Received { post, .. } => (shown(post.id), Vec::from_iter(past.message_handled_in(event))),
+            Fact::Published { id, .. } => {
                 let sent = past.messages_with_ids((at, at)).into_iter();
                 let undelivered = sent.filter(|(_, message, _)| {
                     message.sent_by == event && message.end != MessageOutcome::Delivered
@@ -228,19 +228,19 @@ fn vectors_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
 /// The one of a post's timestamps that the board is sorted by.
 fn sorting_timestamp(order: PostSortOrder, post: &Post) -> String {
     match order {
-        PostSortOrder::WallClockTime => post.stamps.wall.to_string(),
-        PostSortOrder::LamportTimestamp => post.stamps.lamport.to_string(),
-        PostSortOrder::HybridTimestamp => post.stamps.hybrid.to_string(),
-        PostSortOrder::CommitTimestamp => post.stamps.commit.to_string(),
+        PostSortOrder::Wall => post.stamps.wall.to_string(),
+        PostSortOrder::Lamport => post.stamps.lamport.to_string(),
+        PostSortOrder::Hybrid => post.stamps.hybrid.to_string(),
+        PostSortOrder::Commit => post.stamps.commit.to_string(),
     }
 }
 
 fn clock_name(order: PostSortOrder) -> &'static str {
     match order {
-        PostSortOrder::WallClockTime => "wall-clock",
-        PostSortOrder::LamportTimestamp => "Lamport",
-        PostSortOrder::HybridTimestamp => "hybrid",
-        PostSortOrder::CommitTimestamp => "commit",
+        PostSortOrder::Wall => "wall-clock",
+        PostSortOrder::Lamport => "Lamport",
+        PostSortOrder::Hybrid => "hybrid",
+        PostSortOrder::Commit => "commit",
     }
 }
 
@@ -279,11 +279,11 @@ fn board_in_one_row(
 fn sorted_board_panel(settings: &Settings, posts: &[TimedPost<'_>], culprit: Option<&Post>) -> Panel {
     let clock = clock_name(settings.order);
     let sorted_by = match settings.order {
-        PostSortOrder::WallClockTime => 0,
-        PostSortOrder::LamportTimestamp => 1,
-        PostSortOrder::HybridTimestamp | PostSortOrder::CommitTimestamp => 3,
+        PostSortOrder::Wall => 0,
+        PostSortOrder::Lamport => 1,
+        PostSortOrder::Hybrid | PostSortOrder::Commit => 3,
     };
-    let by_commit = settings.order == PostSortOrder::CommitTimestamp;
+    let by_commit = settings.order == PostSortOrder::Commit;
     let last = if by_commit { "commit" } else { "hybrid" };
     let mut grid = Grid::with_columns("", ["wall clock", "Lamport", "vector", last]);
     let sorted: SortedMap<_, _> =

@@ -9,7 +9,6 @@
 
 use self::ClientPhase::{AcquiringLock, EditingList, Idle, ReadingList, WritingList};
 use super::message::StoreResponse;
-use super::names::DISPLAY_NAMES;
 use super::shopping_list::{DayIndex, day_name};
 use super::{
     Caveat, Context, DistributedLock, Fact, LockAlgorithm, LockCredential, Message, RejectionReason,
@@ -41,7 +40,7 @@ impl fmt::Display for ListOperation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.put {
             None => write!(f, "read {}", day_name(self.day)),
-            Some(value) => write!(f, "write {} {value}", day_name(self.day)),
+            Some(value) => write!(f, "write {}={value}", day_name(self.day)),
         }
     }
 }
@@ -121,22 +120,22 @@ impl LockClient {
     fn release_lock(&mut self, context: &mut Context<'_>) {
         let requested_at = self.lease.as_ref().map_or(self.last_lock_requested_at, |it| it.requested_at);
         if self.lease.take().is_some() {
-            context.report_fact(Fact::LockReleased);
+            context.report_fact(Fact::Released);
         }
-        context.broadcast(context.settings().lock_nodes(), &Message::Done { asked: requested_at });
+        context.broadcast(context.settings().lock_nodes(), &Message::Unlock { asked: requested_at });
         self.reset_to_idle(context);
     }
 
     fn reset_to_idle(&mut self, context: &mut Context<'_>) {
         self.step = Idle;
-        context.cancel_timer(Timer::EditFinished);
-        context.cancel_timer(Timer::ClientLeaseExpiry);
+        context.cancel_timer(Timer::Edit);
+        context.cancel_timer(Timer::Lease);
     }
 
     /// Releases the lock and schedules a new attempt after a random backoff. `reason` says why, and is recorded in the trace.
     fn retry_after_backoff(&mut self, reason: &str, context: &mut Context<'_>) {
         let pause = self.release_lock_for_retry(reason, context);
-        context.set_timer(Timer::ClientRetry, pause);
+        context.set_timer(Timer::Retry, pause);
     }
 
     /// Releases the lock so that the operation can start over, and records `reason` in the trace. Returns a random delay to wait
@@ -149,12 +148,12 @@ impl LockClient {
 
     /// Starts editing the list that was read, or starts over if too little of the lease is left.
     fn start_editing(&mut self, list: ShoppingList, context: &mut Context<'_>) {
-        let need = context.settings().edit + context.settings().max_store_request_delay();
+        let need = context.settings().edit_time + context.settings().max_store_request_delay();
         if !self.lease_outlasts(need, context) {
             context.rule("check", || {
                 format!("starts over, because its lease has less than the {} that it needs", need.rounded())
             });
-            return self.retry_after_backoff("too little time is left", context);
+            return self.retry_after_backoff("too little time is left on its lease", context);
         }
         let left = self.lease.as_ref().map_or(Time::ZERO, |it| it.until).since(context.monotonic_time());
         context.rule("check", || {
@@ -163,8 +162,8 @@ impl LockClient {
         });
         context.report_fact(Fact::Checked { left });
         (self.list, self.step) = (list, EditingList);
-        context.cancel_timer(Timer::ClientRetry);
-        context.set_timer(Timer::EditFinished, context.settings().edit);
+        context.cancel_timer(Timer::Retry);
+        context.set_timer(Timer::Edit, context.settings().edit_time);
     }
 }
 
@@ -208,9 +207,8 @@ impl Requests for LockClient {
         let function = if operation.put.is_some() { "put" } else { "get" };
         let input = operation.put.as_ref().map(|value| value.to_value());
         let text = operation.to_string();
-        context.report_fact(Fact::Asked { text: text.as_str().into() });
-        let label = DISPLAY_NAMES.reword(&text).into_owned();
-        (context.invoke_operation(function, day_name(operation.day), input, label), ActorId::node(2))
+        context.report_fact(Fact::RequestSent { text: text.as_str().into() });
+        (context.invoke_operation(function, day_name(operation.day), input, text), ActorId::node(2))
     }
 
     fn send(
@@ -225,7 +223,7 @@ impl Requests for LockClient {
         let has_time = || self.lease_outlasts(settings.max_store_request_delay(), context);
         let ask = match self.step {
             AcquiringLock if is_redlock => {
-                return Some(self.release_lock_for_retry("too few have answered", context));
+                return Some(self.release_lock_for_retry("too few Redlock nodes have responded", context));
             }
             Idle | AcquiringLock => {
                 open.node = ActorId::node(2);
@@ -233,7 +231,7 @@ impl Requests for LockClient {
             }
             EditingList => return None,
             ReadingList if is_retry && !self.lease_outlasts(Span::ZERO, context) => {
-                return Some(self.release_lock_for_retry("the lock has run out", context));
+                return Some(self.release_lock_for_retry("its lease has expired", context));
             }
             ReadingList => StoreRequest::Read,
             // Without fencing, a late retry could be applied after the next holder's write.
@@ -287,7 +285,7 @@ impl Requests for LockClient {
                         if let Some(operation) = operation {
                             context.describe_response(operation, "the lock is taken");
                         }
-                        memory.retry_after_backoff("others have it", context);
+                        memory.retry_after_backoff("other clients hold the lock", context);
                     }
                 }
             }
@@ -313,7 +311,7 @@ fn on_grant(
             context.rule("hold", || {
                 format!("releases the lock in reply to a grant from {from} that it no longer wants")
             });
-            context.send(from, Message::Done { asked: requested_at });
+            context.send(from, Message::Unlock { asked: requested_at });
         }
         return;
     }
@@ -328,11 +326,11 @@ fn on_grant(
         context.rule("hold", || {
             "gives the lock back, because the lease expired before the grant arrived".to_owned()
         });
-        return memory.retry_after_backoff("the lock came when it had run out", context);
+        return memory.retry_after_backoff("its lease expired before the grant arrived", context);
     }
     context.rule("hold", || format!("holds the lock for another {} by its own clock", left.rounded()));
     context.report_fact(Fact::Holds { lock: credential.fencing_token(), left });
-    context.set_timer(Timer::ClientLeaseExpiry, left);
+    context.set_timer(Timer::Lease, left);
     memory.lease = Some(Lease { requested_at, until, pass: credential });
     memory.step = ReadingList;
     memory.store_request_number += 1;
@@ -366,7 +364,8 @@ fn on_store_response(
         _ => return,
     };
     let Some(open) = client.take_outstanding_request() else { return };
-    context.report_fact(Fact::Answered { text: open.request.to_string().into(), answer: result.into() });
+    context
+        .report_fact(Fact::ResponseReceived { text: open.request.to_string().into(), answer: result.into() });
     client.memory.release_lock(context);
     client.complete_request(open.id, outcome, output, from, context);
 }
@@ -393,9 +392,9 @@ pub(super) fn on_edit_finished(client: &mut ShoppingListClient, context: &mut Co
 /// Handles the expiry of the client's lease. A request that was already sent is left for the store to accept
 /// or reject.
 pub(super) fn on_lease_expired(client: &mut ShoppingListClient, context: &mut Context<'_>) {
-    context.report_fact(Fact::LeaseExpiryNoticed);
+    context.report_fact(Fact::ExpiryNoticed);
     if client.memory.step == EditingList {
-        client.memory.retry_after_backoff("it cannot write any more", context);
+        client.memory.retry_after_backoff("its lease expired before it could write", context);
     }
 }
 

@@ -2,7 +2,6 @@
 //! read them.
 
 use super::RejectionReason;
-use super::names::DISPLAY_NAMES;
 use sim::prelude::*;
 
 pub(super) const CLIENT_ROLE: Role = Role::new(RoleCategory::Client, "client", 0);
@@ -22,29 +21,26 @@ fn describe_outcome(text: &str, answer: &str) -> String {
         "ok" => format!("request to {action} succeeds"),
         "nothing" => format!("request to {action} finds no value"),
         reason if reason.contains(' ') => {
-            format!("request to {action} fails because {}", DISPLAY_NAMES.reword(reason))
+            format!("request to {action} fails because {}", reason)
         }
         value => format!("request to {action} returns “{value}”"),
     }
 }
 
-/// Describes a write for use after the verb "set": `mon milk` becomes "the key “mon” to “milk”". The input format is fixed
-/// because it is part of the trace hash.
+/// Describes a write for use after the verb "set": `mon milk` or `mon=milk` becomes "the key “mon” to “milk”".
 fn describe_list_write(entry: &str) -> String {
-    match entry.split_once(' ') {
+    match entry.split_once([' ', '=']) {
         Some((key, value)) => format!("the key “{key}” to “{value}”"),
         None => format!("the key “{entry}”"),
     }
 }
 
-/// Formats shopping list entries for a sentence: `mon milk, tue tea` becomes "mon=milk and tue=tea". The input format is fixed
-/// because it is part of the trace hash.
+/// Formats shopping list entries for a sentence: `mon milk, tue tea` becomes "mon=milk and tue=tea".
 fn describe_list_entries(text: &str) -> String {
     sim::kit::join_as_prose_list(text.split(", ").map(|entry| entry.replacen(' ', "=", 1)))
 }
 
-/// Turns a request such as `read mon` or `write mon milk` into a verb phrase such as "read the key “mon”". The input format is
-/// fixed because it is part of the trace hash.
+/// Turns a request such as `read mon` or `write mon=milk` into a verb phrase such as "read the key “mon”".
 fn describe_request(text: &str) -> String {
     match text.split_once(' ') {
         Some(("write", entry)) => format!("set {}", describe_list_write(entry)),
@@ -57,12 +53,12 @@ fn describe_request(text: &str) -> String {
 pub enum Fact {
     // --- the lock service and Redlock nodes ---
     #[says("{me} receives a lock request from {client}")]
-    Heard { client: ActorId },
+    LockRequested { client: ActorId },
     #[says("{client} is queued because {holder} holds the lock")]
-    Waits { client: ActorId, holder: ActorId },
+    Queued { client: ActorId, holder: ActorId },
     #[says("{me} grants the lock to {client} with fencing token {lock}")]
     #[matters]
-    Gives { client: ActorId, lock: u64 },
+    Granted { client: ActorId, lock: u64 },
     #[says("{me} grants its Redlock vote to {client}")]
     Votes { client: ActorId },
     #[says("{client}'s lease on the lock expires at {me}")]
@@ -72,28 +68,28 @@ pub enum Fact {
     #[values(by, client)]
     Freed { by: ActorId, client: ActorId },
     #[says("{me} drops {client} from the queue because its lock request is too old")]
-    Forgot { client: ActorId },
+    RequestExpired { client: ActorId },
     #[says("{me} grants no locks for {span}, because it lost track of the lock holder when it restarted")]
     #[values(span.0)]
-    Shut { span: Span },
+    Blocked { span: Span },
     // --- the store ---
     #[says("{me} returns the shopping list to {client}")]
     #[values(client, lock)]
-    Shown { client: ActorId, lock: u64 },
+    ListRead { client: ActorId, lock: u64 },
     #[says("{me} stores {client}'s version of the shopping list, which sets {}", describe_list_write(text))]
     #[values(client, text, lock)]
     #[matters]
-    Took { client: ActorId, text: Arc<str>, lock: u64 },
+    WriteAccepted { client: ActorId, text: Arc<str>, lock: u64 },
     /// A lost update: the client wrote back a stale copy of the list, which erased the entries in `text`.
     #[says("{client}'s write overwrites newer data and erases {}", describe_list_entries(text))]
     #[matters]
-    Undone { client: ActorId, text: String },
-    #[says("{me} rejects {client}'s request because {}", DISPLAY_NAMES.reword(&why.to_string()))]
+    LostUpdate { client: ActorId, text: String },
+    #[says("{me} rejects {client}'s request because {why}")]
     #[values(client, why.to_string())]
     #[matters]
     Refused { client: ActorId, why: RejectionReason },
     #[says("{me} recognises {client}'s write as a duplicate")]
-    Known { client: ActorId },
+    Duplicate { client: ActorId },
     // --- clients ---
     #[says("{me} acquires the lock with {} left on its lease", left.rounded())]
     #[values(lock, left.0)]
@@ -109,25 +105,22 @@ pub enum Fact {
     #[says("{me} releases the lock")]
     #[role(CLIENT_ROLE)]
     #[minor]
-    #[named("gave-back")]
-    LockReleased,
+    Released,
     #[says("{me} notices that its lease has expired")]
     #[role(CLIENT_ROLE)]
-    #[named("ran-out")]
-    LeaseExpiryNoticed,
-    #[says("{me} starts over because {}", DISPLAY_NAMES.reword(why))]
+    ExpiryNoticed,
+    #[says("{me} starts over because {why}")]
     StartsOver { why: String },
     #[says("{me} starts a request to {}", describe_request(text))]
-    Asked { text: Arc<str> },
+    RequestSent { text: Arc<str> },
     #[says("{me}'s {}", describe_outcome(text, answer))]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str> },
+    ResponseReceived { text: Arc<str>, answer: Arc<str> },
     #[says("{me} gives up on its request to {}, without knowing the outcome", describe_request(text))]
     #[role(CLIENT_ROLE)]
     GaveUp { text: Arc<str> },
     // --- the lock service, with durable leases ---
     #[says("{me} recovers {client}'s lock (fencing token {lock}) from its log and renews the lease")]
     #[matters]
-    #[named("recovers")]
-    LockRecovered { client: ActorId, lock: u64 },
+    Recovers { client: ActorId, lock: u64 },
 }

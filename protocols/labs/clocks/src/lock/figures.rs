@@ -6,15 +6,12 @@ use super::{Durable, LockCredential, SHOPPING_LIST_DAYS, Settings, ShoppingList,
 use sim::bars;
 use sim::prelude::figures::*;
 
-const LOST_WRITES_CURVE_NAME: &str = "orders that lose something";
+const LOST_WRITES_CURVE_NAME: &str = "interleavings that lose a write";
 
 /// The three cases that the "Fencing with two lock holders" chart compares, as `(label, setting)`. The label names the requests
 /// on which the store checks the fencing token, and the setting selects that behaviour.
-const TOKEN_CHECK_SCENARIOS: [(&str, &str); 3] = [
-    ("none", "no_numbers=on"),
-    ("writes only", "reads_unchecked=on"),
-    ("reads and writes", "no_numbers=off"),
-];
+const TOKEN_CHECK_SCENARIOS: [(&str, &str); 3] =
+    [("none", "no_fencing=on"), ("writes only", "unfenced_reads=on"), ("reads and writes", "no_fencing=off")];
 const TOKEN_CHECK_SCENARIO_LABELS: &[&str] =
     &[TOKEN_CHECK_SCENARIOS[0].0, TOKEN_CHECK_SCENARIOS[1].0, TOKEN_CHECK_SCENARIOS[2].0];
 

@@ -6,7 +6,7 @@ use sim::lab::relation::Relation;
 use sim::prelude::*;
 
 /// The ID of this lab's Byzantine behaviour, in which a client forges a token that it was not granted.
-pub(super) const FORGED_TOKEN_ATTACK_ID: &str = "intruder";
+pub(super) const FORGED_TOKEN_ATTACK_ID: &str = "forge-token";
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "lock",
@@ -81,15 +81,15 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
         ["linearizable", "no-lost-write"].map(|id| GuaranteeClaim::always(id, tolerated)).to_vec();
     let always = |invariant: Invariant, tolerated| GuaranteeClaim::always(invariant.name(), tolerated);
     if settings.store != StoreTokenCheck::Unchecked {
-        claims.push(always(Invariant::StaleHolderAlwaysFenced, tolerated));
+        claims.push(always(Invariant::Fencing, tolerated));
     }
     // Redis keys expire by the wall clock, which can be stepped.
     let lasts = if settings.lock == LockAlgorithm::Redlock { tolerated } else { TOLERATED_FAULTS };
     claims.push(always(Invariant::MutualExclusion, lasts));
-    claims.push(always(Invariant::NoExpiredLeaseGranted, TOLERATED_FAULTS));
-    claims.push(always(Invariant::OnlyHolderReleases, TOLERATED_FAULTS));
+    claims.push(always(Invariant::NoExpiredGrants, TOLERATED_FAULTS));
+    claims.push(always(Invariant::OnlyHolderUnlocks, TOLERATED_FAULTS));
     if is_signed {
-        claims.push(always(Invariant::TokenPermissionsEnforced, TOLERATED_FAULTS));
+        claims.push(always(Invariant::Authorisation, TOLERATED_FAULTS));
     }
     if settings.timeouts_allow_progress() {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, tolerated));
@@ -99,7 +99,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 
 /// The inequalities between settings that the claim of `guarantee` needs.
 pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
-    if guarantee == "progress" && settings.lock == LockAlgorithm::LockService {
+    if guarantee == "progress" && settings.lock == LockAlgorithm::Service {
         settings.progress_relations().to_vec()
     } else {
         Vec::new()

@@ -10,7 +10,7 @@ sim::measures! {
     let answers = ResponseStats::from_successes(trace, end);
 
     /// Requests completed per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// The median latency of successful requests.
     latency_p50 in "ms" = answers.latency_percentile_ms(50);
     /// The 99th percentile latency of successful requests.
@@ -18,22 +18,22 @@ sim::measures! {
     /// How many leases expired before their holder released the lock.
     expired = count_facts!(trace, Fact::Expired { .. });
     /// How many requests the store rejected.
-    refused = count_facts!(trace, Fact::Refused { .. });
+    rejected = count_facts!(trace, Fact::Refused { .. });
     /// How many times a client overwrote other clients' changes with a stale copy of the list.
-    undone = count_facts!(trace, Fact::Undone { .. });
+    lost_updates = count_facts!(trace, Fact::LostUpdate { .. });
 }
 
 sim::plots! {
     /// The latest fencing token that was granted, and the token of the latest write that the store accepted.
     /// A drop in the second curve means that a stale lock holder has overwritten a newer one.
     "locks": "Fencing tokens" in "" {
-        "given" => PlottedQuantity::fact_value_per_actor("gives", 1),
-        "taken by the store" => PlottedQuantity::fact_value_per_actor("took", 2),
+        "granted by" => PlottedQuantity::fact_value_per_actor("granted", 1),
+        "accepted by the store" => PlottedQuantity::fact_value_per_actor("write-accepted", 2),
     }
 
     /// Requests per second that completed, and requests that were rejected or abandoned.
     "answers": "Throughput" in "1/s" {
         "answered" => PlottedQuantity::SuccessRate,
-        "refused or given up" => PlottedQuantity::FailureRate,
+        "rejected or abandoned" => PlottedQuantity::FailureRate,
     }
 }

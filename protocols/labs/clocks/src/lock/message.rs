@@ -1,7 +1,6 @@
 //! The messages between clients and the lock nodes, and between clients and the store.
 
 use super::ShoppingList;
-use super::names::DISPLAY_NAMES;
 use super::shopping_list::{DayIndex, day_name};
 use super::token::Macaroon;
 use sim::prelude::*;
@@ -48,7 +47,7 @@ pub enum StoreRequest {
 }
 
 impl StoreRequest {
-    /// The label of the message, which shows that a write carries the whole list. The request's own label is part of the trace hash.
+    /// The label of the message, which shows that a write carries the whole list.
     fn summary(&self) -> String {
         match self {
             StoreRequest::Read => self.label(),
@@ -61,12 +60,12 @@ impl StoreRequest {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]
 pub enum RejectionReason {
     /// The store has already seen this higher fencing token.
-    #[display("lock {it} is newer")]
+    #[display("its fencing token is older than token {it}")]
     Newer(u64),
     /// The request has no signed token, or its signature is invalid.
-    #[display("the token is not genuine")]
+    #[display("its token has no valid signature")]
     ForgedToken,
-    #[display("the token is for reading")]
+    #[display("its token is read-only")]
     ReadOnlyToken,
 }
 
@@ -80,7 +79,7 @@ pub enum StoreResponse {
     #[says("ok")]
     Stored,
     #[says("rejected")]
-    #[detail("rejected because {}", DISPLAY_NAMES.reword(&it.to_string()))]
+    #[detail("rejected because {it}")]
     Refused(RejectionReason),
 }
 
@@ -102,7 +101,7 @@ pub enum Message {
     #[says("release")]
     #[detail("releases the lock requested at {asked}")]
     #[asks]
-    Done { asked: Time },
+    Unlock { asked: Time },
     #[named(ask.kind())]
     #[says("{}", ask.summary())]
     #[detail("request {number} {pass}: {}", ask.detail())]

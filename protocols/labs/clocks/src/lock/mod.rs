@@ -75,22 +75,16 @@ pub enum Actor {
 pub enum Timer {
     /// The lease expires at the lock service.
     #[shown]
-    #[named("expire")]
-    ServiceLeaseExpiry,
+    Expire,
     /// A client has finished editing and can write. This timer is due before `ClientLeaseExpiry`, because the client checks that
     /// its lease outlasts the edit. It therefore fires first even if a pause makes both overdue.
-    #[named("edit")]
-    EditFinished,
+    Edit,
     /// The lease expires on the client's clock.
     #[shown]
-    #[named("lease")]
-    ClientLeaseExpiry,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Lease,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(
@@ -119,10 +113,10 @@ impl Protocol for DistributedLock {
     }
 
     fn handle(actor: &mut Actor, event: Event, context: &mut Context<'_>) {
-        use Timer::{ClientLeaseExpiry, EditFinished};
+        use Timer::{Edit, Lease};
         match (actor, event) {
-            (Actor::Client(it), Event::Timer(EditFinished)) => client::on_edit_finished(it, context),
-            (Actor::Client(it), Event::Timer(ClientLeaseExpiry)) => client::on_lease_expired(it, context),
+            (Actor::Client(it), Event::Timer(Edit)) => client::on_edit_finished(it, context),
+            (Actor::Client(it), Event::Timer(Lease)) => client::on_lease_expired(it, context),
             (actor, event) => actor.handle(event, context),
         }
     }

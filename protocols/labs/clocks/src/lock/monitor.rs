@@ -44,17 +44,17 @@ impl sim::Monitor<DistributedLock> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
         let uses_signed_tokens = settings.store == StoreTokenCheck::SignedToken;
         let read_only_client = settings.read_only_client();
-        Self { lease_ttl: settings.ttl, read_only_client, uses_signed_tokens, ..Self::default() }
+        Self { lease_ttl: settings.lock_ttl, read_only_client, uses_signed_tokens, ..Self::default() }
     }
 
     fn on_fact(&mut self, at: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
-            Fact::Heard { client } => {
+            Fact::LockRequested { client } => {
                 _ = self.last_lock_request_by_client.insert(*client, report.actor_monotonic_time())
             }
-            Fact::Gives { client, lock } => self.on_grant(id, *client, *lock, report),
-            Fact::Votes { client } | Fact::LockRecovered { client, .. } => {
+            Fact::Granted { client, lock } => self.on_grant(id, *client, *lock, report),
+            Fact::Votes { client } | Fact::Recovers { client, .. } => {
                 _ = self.holder_by_lock_node.insert(id, *client)
             }
             Fact::Expired { .. } => _ = self.holder_by_lock_node.remove(&id),
@@ -63,19 +63,21 @@ impl sim::Monitor<DistributedLock> for Monitor {
                 let Some(holder) = holder.filter(|holder| holder != by) else { return };
                 let sentence =
                     format!("{id} released {holder}'s lock at the request of another client, {by}");
-                report.violation(OnlyHolderReleases, sentence);
+                report.violation(OnlyHolderUnlocks, sentence);
                 report.concerns(&(id, holder, by));
             }
             Fact::Holds { lock, left } => self.on_lock_acquired(at, id, *lock, *left, report),
-            Fact::LockReleased | Fact::LeaseExpiryNoticed | Fact::GaveUp { .. } => {
+            Fact::Released | Fact::ExpiryNoticed | Fact::GaveUp { .. } => {
                 _ = self.believed_lease_by_client.remove(&id)
             }
-            Fact::Shown { client, lock } => self.check_accepted_fencing_token(*client, *lock, None, report),
-            Fact::Took { client, text, lock } => {
+            Fact::ListRead { client, lock } => {
+                self.check_accepted_fencing_token(*client, *lock, None, report)
+            }
+            Fact::WriteAccepted { client, text, lock } => {
                 self.check_accepted_fencing_token(*client, *lock, Some(&**text), report);
                 if self.read_only_client == Some(*client) {
                     let sentence = format!("{id} accepted a write from {client}, whose token is read-only");
-                    report.violation(TokenPermissionsEnforced, sentence);
+                    report.violation(Authorisation, sentence);
                     report.concerns(&(id, client, token_subject(*lock), write_subjects(text)));
                 }
             }
@@ -104,7 +106,7 @@ impl Monitor {
         self.highest_issued_fencing_token = self.highest_issued_fencing_token.max(token);
         let last_request = self.last_lock_request_by_client.get(&client).copied().unwrap_or(Time::ZERO);
         let waited = report.actor_monotonic_time().since(last_request);
-        report.violation_if(waited >= self.lease_ttl, NoExpiredLeaseGranted, || {
+        report.violation_if(waited >= self.lease_ttl, NoExpiredGrants, || {
 format!(
                 "{lock_node} granted {client} the lock with fencing token {token}, but {client}'s last request was \
                  {} old, so the lease had already expired",
@@ -134,7 +136,7 @@ format!(
                 report.violation(MutualExclusion, sentence);
                 report.concerns(&(client, token_subject(token), other, token_subject(other_token)));
             } else {
-                report.goal_reached(SometimesOverlappingHolders);
+                report.goal_reached(TwoClientsClaimLock);
             }
         }
         self.believed_lease_by_client.insert(client, (at, time_left, token));
@@ -152,7 +154,7 @@ format!(
         if is_forged {
             let sentence =
                 format!("the store served {client} with fencing token {token}, which was never issued");
-            report.violation(TokenPermissionsEnforced, sentence);
+            report.violation(Authorisation, sentence);
             report.concerns(&(client, token_subject(token), written_entry.map(write_subjects)));
         }
         let seen = self.highest_accepted_fencing_token;
@@ -160,7 +162,7 @@ format!(
             let sentence = format!(
                 "the store served {client} with fencing token {token} after it had already seen token {seen}"
             );
-            report.violation(StaleHolderAlwaysFenced, sentence);
+            report.violation(Fencing, sentence);
             report.concerns(&(client, token_subject(token), written_entry.map(write_subjects)));
             report.concerns(&(self.highest_accepted_token_holder, token_subject(seen)));
         } else if token > seen {
@@ -185,7 +187,7 @@ mod tests {
     /// Feeds the monitor these facts at the given times in milliseconds, and returns the violated invariants.
     fn after(facts: &[(u64, ActorId, Fact)]) -> Vec<&'static str> {
         let mut parameters = Parameters::defaults(Settings::PARAMETERS);
-        parameters.assign("store=token").unwrap();
+        parameters.assign("store=signed-token").unwrap();
         let mut monitor = Monitor::new(&Settings::of(&parameters), &parameters);
         let mut broken = Vec::new();
         for (at, actor, fact) in facts {
@@ -200,31 +202,28 @@ mod tests {
     #[test]
     fn the_lock_is_exclusive_until_the_lease_expires() {
         let holds = |lock| Fact::Holds { lock, left: Span::secs(2) };
-        assert_eq!(after(&[(0, C1, holds(1)), (1_000, C2, holds(2))]), ["a-lease-lasts"]);
+        assert_eq!(after(&[(0, C1, holds(1)), (1_000, C2, holds(2))]), ["mutual-exclusion"]);
         assert_eq!(after(&[(0, C1, holds(1)), (2_000, C2, holds(2))]), [""; 0]);
-        assert_eq!(
-            after(&[(0, C1, holds(1)), (900, C1, Fact::LockReleased), (1_000, C2, holds(2))]),
-            [""; 0]
-        );
+        assert_eq!(after(&[(0, C1, holds(1)), (900, C1, Fact::Released), (1_000, C2, holds(2))]), [""; 0]);
     }
 
     #[test]
     fn stale_and_read_only_tokens_are_detected() {
-        let shown = |client, lock| (0, N1, Fact::Shown { client, lock });
-        let took = |client, lock| (0, N1, Fact::Took { client, text: "tue milk".into(), lock });
-        let gives = || (0, N2, Fact::Gives { client: C2, lock: 2 });
+        let shown = |client, lock| (0, N1, Fact::ListRead { client, lock });
+        let took = |client, lock| (0, N1, Fact::WriteAccepted { client, text: "tue milk".into(), lock });
+        let gives = || (0, N2, Fact::Granted { client: C2, lock: 2 });
         assert_eq!(after(&[gives(), shown(C1, 1), shown(C2, 2), took(C2, 2)]), [""; 0]);
-        assert_eq!(after(&[gives(), shown(C1, 1), shown(C2, 2), took(C1, 1)]), ["newest-holder-wins"]);
-        assert_eq!(after(&[gives(), took(C3, 1)]), ["nothing-beyond-its-token"]);
+        assert_eq!(after(&[gives(), shown(C1, 1), shown(C2, 2), took(C1, 1)]), ["fencing"]);
+        assert_eq!(after(&[gives(), took(C3, 1)]), ["authorisation"]);
     }
 
     #[test]
     fn grants_must_be_live_and_only_the_holder_may_release() {
-        let heard = (0, N2, Fact::Heard { client: C1 });
-        let gives = |at| (at, N2, Fact::Gives { client: C1, lock: 1 });
+        let heard = (0, N2, Fact::LockRequested { client: C1 });
+        let gives = |at| (at, N2, Fact::Granted { client: C1, lock: 1 });
         let freed = |by| (3_000, N2, Fact::Freed { by, client: C1 });
         assert_eq!(after(&[heard.clone(), gives(1_999), freed(C1)]), [""; 0]);
-        assert_eq!(after(&[heard.clone(), gives(2_000)]), ["grants-are-live"]);
-        assert_eq!(after(&[heard, gives(0), freed(C2)]), ["only-its-holder-frees-it"]);
+        assert_eq!(after(&[heard.clone(), gives(2_000)]), ["no-expired-grants"]);
+        assert_eq!(after(&[heard, gives(0), freed(C2)]), ["only-holder-unlocks"]);
     }
 }

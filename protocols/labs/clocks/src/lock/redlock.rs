@@ -29,8 +29,8 @@ impl RedlockNode {
     pub fn start(recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         let mut ignores_requests_until = Time::ZERO;
         if recovery.starts > 0 {
-            let span = context.settings().ttl;
-            context.report_fact(Fact::Shut { span });
+            let span = context.settings().lock_ttl;
+            context.report_fact(Fact::Blocked { span });
             ignores_requests_until = context.monotonic_time() + span;
         }
         Self { held_lock: None, ignores_requests_until }
@@ -54,7 +54,7 @@ impl RedlockNode {
         }
         match message {
             Message::Lock { asked: requested_at } => {
-                let until = now + context.settings().ttl;
+                let until = now + context.settings().lock_ttl;
                 let key = *self.held_lock.get_or_insert(RedlockGrant { client: from, requested_at, until });
                 if (key.client, key.requested_at) != (from, requested_at) {
                     context.rule("vote", || {
@@ -69,7 +69,7 @@ impl RedlockNode {
                 context.report_fact(Fact::Votes { client: from });
                 context.send(from, Message::Granted { asked: requested_at, pass: LockCredential::Number(0) });
             }
-            Message::Done { asked: requested_at } => {
+            Message::Unlock { asked: requested_at } => {
                 let any = context.settings().potholes.release_any;
                 let is_own = |key: &RedlockGrant| (key.client, key.requested_at) == (from, requested_at);
                 if let Some(key @ RedlockGrant { client, .. }) =

@@ -6,7 +6,7 @@ use sim::protocol::Cluster;
 
 pub(super) fn find_violations(cluster: &Cluster<'_, DistributedLock>) -> Vec<(Invariant, String)> {
     // The margin exceeds any difference that clock drift can cause.
-    let margin = sim::Span(cluster.settings.ttl.0 / 16);
+    let margin = sim::Span(cluster.settings.lock_ttl.0 / 16);
     let believers = cluster.running(Actor::client).filter_map(|(id, client)| {
         let until = client.memory.lease.as_ref()?.until;
         (until > cluster.clock_readings(id)?.0 + margin).then_some(id)

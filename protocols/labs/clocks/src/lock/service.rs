@@ -6,7 +6,7 @@
 //! a restarted service does not know who holds the lock, and waits until any lease must have expired. With
 //! `durable_leases` it recovers the holder from its log and renews the lease, as etcd does.
 
-use super::Message::{Done, Granted, Lock};
+use super::Message::{Granted, Lock, Unlock};
 use super::token::Macaroon;
 use super::{Caveat, Context, DiskRecord, Durable, Event, Fact, LockCredential, StoreTokenCheck, Timer};
 use sim::prelude::*;
@@ -61,7 +61,7 @@ impl LockService {
         let mut service = Self { last_fencing_token, ..Self::default() };
         if let Some((client, requested_at)) = durable.holder {
             // It cannot know how long it was down, so the lease gets its full length again.
-            let ttl = context.settings().ttl;
+            let ttl = context.settings().lock_ttl;
             let until = read_lease_clock(context) + ttl;
             service.monotonic_deadline = context.monotonic_time() + ttl;
             service.current_grant = Some(LockGrant { client, requested_at, lock: last_fencing_token, until });
@@ -69,8 +69,8 @@ impl LockService {
                 let ttl = ttl.rounded();
                 format!("renews {client}'s lease for {ttl}, because its log names {client} as the holder")
             });
-            context.report_fact(Fact::LockRecovered { client, lock: last_fencing_token });
-            context.set_timer(Timer::ServiceLeaseExpiry, ttl);
+            context.report_fact(Fact::Recovers { client, lock: last_fencing_token });
+            context.set_timer(Timer::Expire, ttl);
         } else if last_fencing_token > 0 && context.settings().durable_leases {
             // The last lease may have expired just before the crash.
             service.block_grants_for(context.settings().lock_delay, context);
@@ -79,7 +79,7 @@ impl LockService {
             context.rule("recover", || {
                 format!("grants nothing for {}, because an old lease may still be valid", span.rounded())
             });
-            context.report_fact(Fact::Shut { span });
+            context.report_fact(Fact::Blocked { span });
             service.block_grants_for(span, context);
         }
         service
@@ -103,8 +103,8 @@ impl LockService {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message: Lock { asked } } => self.on_acquire(from, asked, context),
-            Event::Message { from, message: Done { asked } } => self.on_release(from, asked, context),
-            Event::Timer(Timer::ServiceLeaseExpiry) => self.expire_lease_and_regrant(context),
+            Event::Message { from, message: Unlock { asked } } => self.on_release(from, asked, context),
+            Event::Timer(Timer::Expire) => self.expire_lease_and_regrant(context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             _ => {}
         }
@@ -113,14 +113,14 @@ impl LockService {
     fn block_grants_for(&mut self, span: Span, context: &mut Context<'_>) {
         self.grants_blocked_until = read_lease_clock(context) + span;
         self.monotonic_deadline = context.monotonic_time() + span;
-        context.set_timer(Timer::ServiceLeaseExpiry, span);
+        context.set_timer(Timer::Expire, span);
     }
 
     /// Changes the holder, and logs the change if leases are durable.
     fn set_holder(&mut self, grant: Option<LockGrant>, context: &mut Context<'_>) {
         self.current_grant = grant;
         self.monotonic_deadline =
-            grant.map_or(Time::ZERO, |_| context.monotonic_time() + context.settings().ttl);
+            grant.map_or(Time::ZERO, |_| context.monotonic_time() + context.settings().lock_ttl);
         if context.settings().durable_leases {
             let holder = grant.map(|grant| (grant.client, grant.requested_at));
             self.unsynced_writes.write_and_sync(DiskRecord::LockHolder(holder), context);
@@ -128,7 +128,7 @@ impl LockService {
     }
 
     fn on_acquire(&mut self, client: ActorId, requested_at: Time, context: &mut Context<'_>) {
-        context.report_fact(Fact::Heard { client });
+        context.report_fact(Fact::LockRequested { client });
         let (now, received_at) = (read_lease_clock(context), context.monotonic_time());
         if let Some(grant) = self.current_grant.filter(|grant| grant.client == client && grant.until > now) {
             // The holder is retrying, so the grant was lost or is still in flight.
@@ -140,7 +140,7 @@ impl LockService {
             None => {
                 self.wait_queue.push_back(QueuedRequest { client, requested_at, received_at });
                 if let Some(LockGrant { client: holder, .. }) = self.current_grant {
-                    context.report_fact(Fact::Waits { client, holder });
+                    context.report_fact(Fact::Queued { client, holder });
                 }
             }
         }
@@ -171,7 +171,7 @@ impl LockService {
         let now = read_lease_clock(context);
         if let Some(LockGrant { client, until, .. }) = self.current_grant {
             if until > now {
-                return context.set_timer(Timer::ServiceLeaseExpiry, until.since(now));
+                return context.set_timer(Timer::Expire, until.since(now));
             }
             let left = self.monotonic_deadline.since(context.monotonic_time()).rounded();
             self.set_holder(None, context);
@@ -184,14 +184,14 @@ false => format!("takes the lock from {client}, because its clock reads {now} an
             self.block_grants_for(context.settings().lock_delay, context);
         }
         if self.grants_blocked_until > now {
-            return context.set_timer(Timer::ServiceLeaseExpiry, self.grants_blocked_until.since(now));
+            return context.set_timer(Timer::Expire, self.grants_blocked_until.since(now));
         }
         let left = std::mem::take(&mut self.monotonic_deadline).since(context.monotonic_time()).rounded();
         if left > Span::ZERO {
             context.rule("expire", || format!("stops waiting for old leases to expire, because its wall clock reads {now}, although the \
                      wait has {left} left by its monotonic clock"));
         }
-        let ttl = context.settings().ttl;
+        let ttl = context.settings().lock_ttl;
         let ignores_request_age = context.settings().potholes.grant_after_expiry;
         while let Some(QueuedRequest { client, requested_at, received_at }) = self.wait_queue.pop_front() {
             let (age, token) = (context.monotonic_time().since(received_at), self.last_fencing_token + 1);
@@ -207,18 +207,18 @@ false => format!("takes the lock from {client}, because its clock reads {now} an
             if is_live {
                 return self.grant_lock(client, requested_at, context);
             }
-            context.report_fact(Fact::Forgot { client });
+            context.report_fact(Fact::RequestExpired { client });
         }
-        context.cancel_timer(Timer::ServiceLeaseExpiry);
+        context.cancel_timer(Timer::Expire);
     }
 
     fn grant_lock(&mut self, client: ActorId, requested_at: Time, context: &mut Context<'_>) {
         self.last_fencing_token += 1;
-        let (lock, ttl) = (self.last_fencing_token, context.settings().ttl);
+        let (lock, ttl) = (self.last_fencing_token, context.settings().lock_ttl);
         self.unsynced_writes.write_and_sync(DiskRecord::Given(lock), context);
         let grant = LockGrant { client, requested_at, lock, until: read_lease_clock(context) + ttl };
-        context.report_fact(Fact::Gives { client, lock });
-        context.set_timer(Timer::ServiceLeaseExpiry, ttl);
+        context.report_fact(Fact::Granted { client, lock });
+        context.set_timer(Timer::Expire, ttl);
         self.set_holder(Some(grant), context);
         self.send_grant(grant, context);
     }

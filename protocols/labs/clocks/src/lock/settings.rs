@@ -8,8 +8,7 @@ use sim::{ActorId, Parameters, Span};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum LockAlgorithm {
     /// A single node that issues fencing tokens.
-    #[named("service")]
-    LockService,
+    Service,
     /// Five nodes, of which three must agree.
     Redlock,
 }
@@ -17,11 +16,8 @@ pub enum LockAlgorithm {
 /// What the store checks on each request: a fencing token, a signed token, or nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum StoreTokenCheck {
-    #[named("numbers")]
-    FencingToken,
-    #[named("token")]
+    Fencing,
     SignedToken,
-    #[named("blind")]
     Unchecked,
 }
 
@@ -42,7 +38,7 @@ pub struct Settings {
     pub clients: u16,
     /// How long a client's lease on the lock lasts.
     #[span(2s, 10ms..=600s)]
-    pub ttl: Span,
+    pub lock_ttl: Span,
     /// How long the lock stays unavailable after a lease expires, so that the old holder's in-flight requests can
     /// drain.
     #[span(0s, 0s..=60s)]
@@ -53,7 +49,7 @@ pub struct Settings {
     pub durable_leases: bool,
     /// How long a client takes to edit the shopping list, between reading it and writing it back.
     #[span(100ms, 1ms..=10s)]
-    pub edit: Span,
+    pub edit_time: Span,
     #[common(10ms)]
     pub latency_min: Span,
     #[common(30ms)]
@@ -63,17 +59,17 @@ pub struct Settings {
     #[common]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common(150ms)]
-    pub think: Span,
+    pub think_time: Span,
     #[common(30)]
     pub reads_share: u64,
     #[common(400ms)]
     pub timeout: Span,
     #[common(6s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -82,39 +78,27 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The store accepts every request without checking its fencing token.
-    #[breaks("No fencing tokens", StaleHolderAlwaysFenced, "linearizable", "no-lost-write")]
-    pub no_numbers: bool,
+    #[breaks("No fencing tokens", Fencing, "linearizable", "no-lost-write")]
+    pub no_fencing: bool,
     /// The store checks the fencing token on writes, but not on reads.
-    #[breaks("Fence only writes", StaleHolderAlwaysFenced, "linearizable", "no-lost-write")]
-    pub reads_unchecked: bool,
+    #[breaks("Fence only writes", Fencing, "linearizable", "no-lost-write")]
+    pub unfenced_reads: bool,
     /// The lock service grants the lock to a queued client even if the request is so old that the lease has already
     /// expired.
-    #[breaks("Grant an expired lease", NoExpiredLeaseGranted)]
+    #[breaks("Grant an expired lease", NoExpiredGrants)]
     pub grant_after_expiry: bool,
     /// A release from any client frees the lock, even if another client holds it.
-    #[breaks("Any client can unlock", OnlyHolderReleases, MutualExclusion)]
+    #[breaks("Any client can unlock", OnlyHolderUnlocks, MutualExclusion)]
     pub release_any: bool,
     /// The lock service times leases with its wall clock, which can jump, instead of a monotonic clock.
     #[breaks("Expire leases by wall clock", MutualExclusion)]
     pub expire_by_wall_clock: bool,
     /// The store trusts every client that can reach it and does not verify signed tokens.
-    #[breaks(
-        "Signed tokens not verified",
-        TokenPermissionsEnforced,
-        StaleHolderAlwaysFenced,
-        "linearizable",
-        "no-lost-write"
-    )]
+    #[breaks("Signed tokens not verified", Authorisation, Fencing, "linearizable", "no-lost-write")]
     pub trust_the_network: bool,
     /// The store verifies a token's signature but ignores its caveats, such as read-only access.
-    #[breaks(
-        "Ignore token caveats",
-        TokenPermissionsEnforced,
-        StaleHolderAlwaysFenced,
-        "linearizable",
-        "no-lost-write"
-    )]
-    pub caveats_unread: bool,
+    #[breaks("Ignore token caveats", Authorisation, Fencing, "linearizable", "no-lost-write")]
+    pub ignore_caveats: bool,
 }
 
 impl Settings {
@@ -127,15 +111,15 @@ impl Settings {
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let potholes = settings.potholes;
-        let of_tokens = potholes.trust_the_network || potholes.caveats_unread;
-        let of_numbers = potholes.no_numbers || potholes.reads_unchecked;
+        let of_tokens = potholes.trust_the_network || potholes.ignore_caveats;
+        let of_numbers = potholes.no_fencing || potholes.unfenced_reads;
         if of_tokens || of_numbers || potholes.grant_after_expiry || potholes.expire_by_wall_clock {
-            settings.lock = LockAlgorithm::LockService;
+            settings.lock = LockAlgorithm::Service;
         }
         if of_tokens {
             settings.store = StoreTokenCheck::SignedToken;
         } else if of_numbers {
-            settings.store = StoreTokenCheck::FencingToken;
+            settings.store = StoreTokenCheck::Fencing;
         }
         if settings.lock == LockAlgorithm::Redlock {
             settings.store = StoreTokenCheck::Unchecked;
@@ -163,13 +147,13 @@ impl Settings {
     /// The lease duration that a client assumes, measured from its request. It is slightly less than the TTL,
     /// because the client's clock may be slower than the grantor's.
     pub fn client_lease_duration(&self) -> Span {
-        self.ttl - Span(self.ttl.0 / 40)
+        self.lock_ttl - Span(self.lock_ttl.0 / 40)
     }
 
     /// An upper bound on the time until the store has handled a request, allowing for duplication and
     /// queueing.
     pub fn max_store_request_delay(&self) -> Span {
-        self.latency_max * 3 + self.work * (8 * u64::from(self.clients))
+        self.latency_max * 3 + self.processing_time * (8 * u64::from(self.clients))
     }
 
     /// Whether the lock's safety depends on timing alone. This is true when the store checks no tokens, because the store then
@@ -181,14 +165,14 @@ impl Settings {
     /// An upper bound on one client's turn with the lock. The turn starts when the lock becomes free, so it includes the grant as
     /// well as the client's read, edit and write.
     fn max_lock_hold_time(&self) -> Span {
-        self.max_store_request_delay() * 4 + self.sync_max * 3 + self.edit
+        self.max_store_request_delay() * 4 + self.sync_max * 3 + self.edit_time
     }
 
-    /// Whether the timeouts guarantee that every client makes progress. A lease must outlast an operation, and the `give_up`
+    /// Whether the timeouts guarantee that every client makes progress. A lease must outlast an operation, and the `client_deadline`
     /// timeout must outlast the whole queue for the lock. Always false for Redlock, which has no queue, so an unlucky client can
     /// starve.
     pub fn timeouts_allow_progress(&self) -> bool {
-        self.lock == LockAlgorithm::LockService && self.progress_relations().iter().all(Relation::holds)
+        self.lock == LockAlgorithm::Service && self.progress_relations().iter().all(Relation::holds)
     }
 
     pub(super) fn progress_relations(&self) -> [Relation; 2] {
@@ -201,7 +185,12 @@ impl Settings {
                 "one edit plus timeout",
                 turn + self.timeout,
             ),
-            Relation::above("client_deadline", self.give_up, "the longest wait for the lock", max_wait),
+            Relation::above(
+                "client_deadline",
+                self.client_deadline,
+                "the longest wait for the lock",
+                max_wait,
+            ),
         ]
     }
 
@@ -212,12 +201,12 @@ impl Settings {
 
     /// How long the lock stays unavailable after its holder crashes or the service restarts.
     pub fn max_lock_downtime(&self) -> Span {
-        self.ttl + self.lock_delay
+        self.lock_ttl + self.lock_delay
     }
 
     /// The longest that a client should have to wait for a response after all faults have healed. It allows for one earlier
     /// request to time out before the next one succeeds.
     pub fn recovery_time_bound(&self) -> Span {
-        self.give_up * 2 + self.max_lock_downtime() + self.think * 2 + Span::secs(1)
+        self.client_deadline * 2 + self.max_lock_downtime() + self.think_time * 2 + Span::secs(1)
     }
 }

@@ -106,11 +106,11 @@ impl StoreState {
         let newer = |lock: u64| (lock < self.newest).then_some(RejectionReason::Newer(self.newest));
         let token = match credential {
             _ if !settings.store_checks_token(is_write) => return None,
-            _ if settings.store == StoreTokenCheck::FencingToken => return newer(credential.fencing_token()),
+            _ if settings.store == StoreTokenCheck::Fencing => return newer(credential.fencing_token()),
             LockCredential::Token(token) if token.has_valid_signature() => token,
             _ => return Some(RejectionReason::ForgedToken),
         };
-        let mut caveats = token.caveats().iter().filter(|_| !settings.potholes.caveats_unread);
+        let mut caveats = token.caveats().iter().filter(|_| !settings.potholes.ignore_caveats);
         caveats.find_map(|caveat| match caveat {
             Caveat::Lock(lock) => newer(*lock),
             Caveat::ReadOnly => is_write.then_some(RejectionReason::ReadOnlyToken),
@@ -136,9 +136,9 @@ impl StoreState {
 impl Settings {
     /// Whether the store checks the token on a write (`is_write` is true) or on a read.
     fn store_checks_token(&self, is_write: bool) -> bool {
-        use StoreTokenCheck::{FencingToken, SignedToken, Unchecked};
+        use StoreTokenCheck::{Fencing, SignedToken, Unchecked};
         match self.store {
-            FencingToken => !self.potholes.no_numbers && (is_write || !self.potholes.reads_unchecked),
+            Fencing => !self.potholes.no_fencing && (is_write || !self.potholes.unfenced_reads),
             SignedToken => !self.potholes.trust_the_network,
             Unchecked => false,
         }
@@ -191,13 +191,12 @@ impl Store {
                 context.rule("fence", || {
                     format!("acknowledges {client}'s request {number} again without repeating the write")
                 });
-                context.report_fact(Fact::Known { client });
+                context.report_fact(Fact::Duplicate { client });
                 StoreResponse::Stored
             }
             FencingDecision::Refuse(refusal) => {
                 context.rule("fence", || {
-                    let reason = super::names::DISPLAY_NAMES.reword(&refusal.to_string()).into_owned();
-                    format!("rejects {client}'s request with token {lock}, because {reason}")
+                    format!("rejects {client}'s request with token {lock}, because {refusal}")
                 });
                 context.report_fact(Fact::Refused { client, why: refusal });
                 StoreResponse::Refused(refusal)
@@ -226,7 +225,7 @@ impl Store {
         let is_write = matches!(request, StoreRequest::Write { .. });
         let is_checked = context.settings().store_checks_token(is_write);
         let has_tokens = context.settings().store != StoreTokenCheck::Unchecked;
-        let fences_only_writes = context.settings().potholes.reads_unchecked;
+        let fences_only_writes = context.settings().potholes.unfenced_reads;
         context.rule("fence", || {
             let (token, recorded) = (credential.fencing_token(), self.state().newest);
             let highest = recorded.max(self.highest_served_token);
@@ -251,7 +250,7 @@ impl Store {
             };
             format!("serves {client}'s {kind} with token {token}{remark}")
         });
-        context.concerns(&Fact::Shown { client, lock: credential.fencing_token() });
+        context.concerns(&Fact::ListRead { client, lock: credential.fencing_token() });
     }
 
     fn execute_request(
@@ -263,14 +262,18 @@ impl Store {
     ) -> StoreResponse {
         match request {
             StoreRequest::Read => {
-                context.report_fact(Fact::Shown { client, lock: fencing_token });
+                context.report_fact(Fact::ListRead { client, lock: fencing_token });
                 StoreResponse::Shown(self.state().list.clone())
             }
             StoreRequest::Write { day, list } => {
-                context.report_fact(Fact::Took { client, text: request.label().into(), lock: fencing_token });
+                context.report_fact(Fact::WriteAccepted {
+                    client,
+                    text: request.label().into(),
+                    lock: fencing_token,
+                });
                 let text = list.describe_erased_entries(&self.state().list, *day);
                 if !text.is_empty() {
-                    context.report_fact(Fact::Undone { client, text });
+                    context.report_fact(Fact::LostUpdate { client, text });
                 }
                 StoreResponse::Stored
             }

@@ -31,11 +31,11 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &Durable, vie
 fn describe_store(store: &StoreState, view: &mut ActorView) {
     view.set_heading(Role::new(RoleCategory::Follower, "store", 0), "Stores the shopping list");
     view.subline = store.list.format_entries();
-    view.add_field("list", "shopping list", store.list.format_entries(), "took");
+    view.add_field("list", "shopping list", store.list.format_entries(), "write-accepted");
     view.badge = "no fence".to_owned();
     if store.newest > 0 {
         view.badge = format!("token ≥ {}", store.newest);
-        view.add_field("newest", "highest fencing token seen", store.newest, "shown");
+        view.add_field("highest-token", "highest fencing token seen", store.newest, "list-read");
     }
 }
 
@@ -45,8 +45,8 @@ fn describe_lock_service(service: &LockService, view: &mut ActorView) {
         Some(given) => {
             view.set_heading(role, &format!("Granted the lock to {1} (token {0})", given.lock, given.client));
             view.badge = format!("{}: token {}", given.client, given.lock);
-            view.add_field("holder", "lock holder", given.client, "gives");
-            view.add_field("lock", "fencing token", given.lock, "gives");
+            view.add_field("holder", "lock holder", given.client, "granted");
+            view.add_field("lock", "fencing token", given.lock, "granted");
         }
         // The lock may still be blocked, to let the last holder's requests drain.
         None => {
@@ -56,7 +56,7 @@ fn describe_lock_service(service: &LockService, view: &mut ActorView) {
     }
     view.subline = describe_wait_queue(service);
     if !view.subline.is_empty() {
-        view.add_field("waiting", "queued clients", join_with(service.queued_clients(), ", "), "waits");
+        view.add_field("waiting", "queued clients", join_with(service.queued_clients(), ", "), "queued");
     }
 }
 
@@ -67,7 +67,7 @@ fn describe_wait_queue(service: &LockService) -> String {
 }
 
 fn describe_client(client: &Client<LockClient>, view: &mut ActorView) {
-    client.fill_view(view, |wish| super::names::DISPLAY_NAMES.reword(&wish.to_string()).into_owned());
+    client.fill_view(view, |wish| wish.to_string());
     let Some(lease) = &client.memory.lease else {
         // A Redlock client asks all the lock nodes at once.
         if let Some((_, status)) = view

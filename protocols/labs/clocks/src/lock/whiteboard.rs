@@ -18,7 +18,7 @@ const MAX_SHOWN_LEASES: usize = 8;
 
 pub(super) fn draw(cluster: &Cluster<'_, DistributedLock>, past: &TraceSoFar<'_>) -> Whiteboard {
     let settings = cluster.settings;
-    let mut period = past.timeline_window(Span(settings.ttl.0 / 4 * 11).max(Span::secs(1)));
+    let mut period = past.timeline_window(Span(settings.lock_ttl.0 / 4 * 11).max(Span::secs(1)));
     // A busy run shows only its latest leases, unless there is a violation, whose cause may be a whole lease earlier.
     let mut acquired = past.facts(period).rev().filter(|(.., fact)| matches!(fact, Fact::Holds { .. }));
     if let Some((at, ..)) = acquired.nth(MAX_SHOWN_LEASES).filter(|_| past.violation().is_none()) {
@@ -26,7 +26,7 @@ pub(super) fn draw(cluster: &Cluster<'_, DistributedLock>, past: &TraceSoFar<'_>
     }
     let mut sketch = LeaseTimeline::new(settings, past, period);
     // A lease that is in view may have been granted before the period.
-    let earlier = Time(period.0.0.saturating_sub(settings.ttl.0 * 2));
+    let earlier = Time(period.0.0.saturating_sub(settings.lock_ttl.0 * 2));
     for (at, actor, event, fact) in past.facts_with_events::<Fact>((earlier, period.1)) {
         sketch.add_fact(at, actor, event, fact);
     }
@@ -93,7 +93,7 @@ impl<'a> LeaseTimeline<'a> {
 
     /// How long the Redlock key that `node` grants at `start` lasts, given the steps of its clock so far.
     fn key_lifetime(&self, node: ActorId, start: Time) -> Span {
-        let (past, mut end) = (self.trace_so_far, start + self.settings.ttl);
+        let (past, mut end) = (self.trace_so_far, start + self.settings.lock_ttl);
         let marks = &past.trace().timeline.marks;
         for mark in &marks[marks.partition_point(|it| it.at < start)..] {
             if mark.at >= end || mark.event >= past.next_event_id() {
@@ -109,17 +109,17 @@ impl<'a> LeaseTimeline<'a> {
     }
 
     fn add_fact(&mut self, at: Time, actor: ActorId, event: EventId, fact: &'a Fact) {
-        let (lane, ttl) = (self.lane_index(actor), self.settings.ttl);
+        let (lane, ttl) = (self.lane_index(actor), self.settings.lock_ttl);
         let lease = |client: &ActorId, token: u64, length: Span| {
             Some(LeaseInterval { client: *client, token, started_at: at, expires_at: at + length })
         };
         match fact {
-            Fact::Gives { client, lock } | Fact::LockRecovered { client, lock } => {
+            Fact::Granted { client, lock } | Fact::Recovers { client, lock } => {
                 self.switch_lane_lease(lane, at, lease(client, *lock, ttl));
                 let note = format!(
                     "The lock service granted the lock to {client}, whose request had already outlived a whole lease."
                 );
-                self.mark_violation(NoExpiredLeaseGranted, lane, at, "expired grant", &note);
+                self.mark_violation(NoExpiredGrants, lane, at, "expired grant", &note);
             }
             Fact::Votes { client } => {
                 self.switch_lane_lease(lane, at, lease(client, 0, self.key_lifetime(actor, at)))
@@ -139,12 +139,12 @@ impl<'a> LeaseTimeline<'a> {
             Fact::Freed { by, client } => {
                 self.switch_lane_lease(lane, at, None);
                 let note = format!("{by} released a lock that {client} held.");
-                self.mark_violation(OnlyHolderReleases, lane, at, "wrong unlock", &note);
+                self.mark_violation(OnlyHolderUnlocks, lane, at, "wrong unlock", &note);
             }
-            Fact::LockReleased | Fact::GaveUp { .. } | Fact::LeaseExpiryNoticed => {
+            Fact::Released | Fact::GaveUp { .. } | Fact::ExpiryNoticed => {
                 self.switch_lane_lease(lane, at, None)
             }
-            Fact::Shut { span } => {
+            Fact::Blocked { span } => {
                 self.switch_lane_lease(lane, at, None);
                 self.diagram.lanes[lane].add_bar(at, at + *span, DiagramItem::new("grants nothing", Pending));
             }
@@ -176,7 +176,7 @@ impl<'a> LeaseTimeline<'a> {
     /// store's row in the timeline. Facts of other kinds are ignored.
     fn add_store_fact(&mut self, at: Time, lane: usize, event: EventId, fact: &'a Fact) {
         let (client, item) = match fact {
-            Fact::Took { client, text, lock } => {
+            Fact::WriteAccepted { client, text, lock } => {
                 let is_late = self.arrives_after_lease(*client, at, event);
                 (*client, self.record_accepted_write(*client, text, *lock, is_late))
             }
@@ -187,7 +187,7 @@ impl<'a> LeaseTimeline<'a> {
                 self.explanatory_note.get_or_insert(DiagramItem::new(&note, InTransition));
                 (*client, DiagramItem::new(&format!("rejects {client}: token < {token}"), InTransition))
             }
-            Fact::Undone { client, text } => {
+            Fact::LostUpdate { client, text } => {
                 self.entries_lost_to_stale_write = text;
                 let lost = text.replace(", ", ",").replace(' ', "=");
                 let note = match self.arrives_after_lease(*client, at, event) {
@@ -209,13 +209,13 @@ impl<'a> LeaseTimeline<'a> {
                 }
                 return;
             }
-            Fact::Shown { client, lock } => {
+            Fact::ListRead { client, lock } => {
                 self.max_token = self.max_token.max(*lock);
                 let note = format!("The store served {client} with a token that was never issued.");
-                self.mark_violation(TokenPermissionsEnforced, lane, at, "forged token", &note);
+                self.mark_violation(Authorisation, lane, at, "forged token", &note);
                 let note =
                     format!("The store let {client} read with token {lock} after it had seen a higher one.");
-                return self.mark_violation(StaleHolderAlwaysFenced, lane, at, "stale read", &note);
+                return self.mark_violation(Fencing, lane, at, "stale read", &note);
             }
             _ => return,
         };
@@ -224,7 +224,7 @@ impl<'a> LeaseTimeline<'a> {
         }
         self.diagram.lanes[lane].points.push((at, item.for_event(event)));
         let note = format!("The store accepted a write that {client}'s token does not allow.");
-        self.mark_violation(TokenPermissionsEnforced, lane, at, "not authorised", &note);
+        self.mark_violation(Authorisation, lane, at, "not authorised", &note);
     }
 
     fn record_accepted_write(
@@ -311,7 +311,7 @@ fn store_panel(cluster: &Cluster<'_, DistributedLock>, erased: &str) -> Panel {
                 (None, _) => DiagramItem::new(&format!("{name}: empty"), Faint),
             });
         }
-        let has_tokens = settings.lock == LockAlgorithm::LockService && !settings.potholes.no_numbers;
+        let has_tokens = settings.lock == LockAlgorithm::Service && !settings.potholes.no_fencing;
         let is_fenced = has_tokens && settings.store != StoreTokenCheck::Unchecked;
         let check = format!("needs token ≥ {}", store.state().newest);
         card.lines.push(DiagramItem::new(if is_fenced { &check } else { "no fencing check" }, Pending));

@@ -7,7 +7,7 @@
 //! (`BankBranch::on_marker`).
 
 use super::channel::{ChannelReceiver, ChannelSender};
-use super::message::ChannelPayload::{Look, Marker, Money, Part};
+use super::message::ChannelPayload::{GetBalance, LocalState, Marker, Money};
 use super::message::{ChannelPayload, ClientRequest, Response};
 use super::{Context, Event, Fact, Message, SnapshotId, Timer};
 use sim::prelude::*;
@@ -69,7 +69,7 @@ pub struct BankBranch {
 
 impl BankBranch {
     pub fn start(context: &mut Context<'_>) -> Self {
-        let (me, opening) = (context.me(), context.settings().opening);
+        let (me, opening) = (context.me(), context.settings().opening_balance);
         let others: Vec<ActorId> = context.settings().node_ids().filter(|node| *node != me).collect();
         context.report_fact(Fact::Opens { coins: opening });
         Self {
@@ -90,15 +90,15 @@ impl BankBranch {
         match event {
             Event::Message { from, message } => match message {
                 Message::Packet { number, cargo } => self.on_packet(from, number, cargo, context),
-                Message::Arrived { number } => {
+                Message::Ack { number } => {
                     let Some(out) = self.outgoing_channels.get_mut(&from) else { return };
                     out.acknowledge_up_to(number);
                 }
                 Message::Request { number, ask } => self.on_request(from, number, &ask, context),
                 Message::Reply { .. } => {}
             },
-            Event::Timer(Timer::Retransmit) => self.resend_unacknowledged(context),
-            Event::Timer(Timer::SendPostponedMarkers) => {
+            Event::Timer(Timer::Resend) => self.resend_unacknowledged(context),
+            Event::Timer(Timer::Late) => {
                 for snapshot in std::mem::take(&mut self.postponed_markers) {
                     context.rule("record", || format!("only now sends its markers for snapshot {snapshot}"));
                     context.concerns(&snapshot);
@@ -121,7 +121,7 @@ impl BankBranch {
     ) {
         let last = self.last_request_by_client.get(&client);
         if let Some((newest, answer)) = last.filter(|(newest, _)| number <= *newest) {
-            context.report_fact(Fact::Recognised { client, number });
+            context.report_fact(Fact::Duplicate { client, number });
             if let Some(answer) = answer.filter(|_| number == *newest) {
                 context.send(client, Message::Reply { number, answer });
             }
@@ -156,7 +156,7 @@ impl BankBranch {
             format!("{decision} {} to {to}, out of a balance of {}", pluralize(coins, "coin"), self.account)
         });
         if is_short {
-            context.report_fact(Fact::Short { coins });
+            context.report_fact(Fact::InsufficientFunds { coins });
             return Response::InsufficientBalance;
         }
         for snapshot in &self.postponed_markers {
@@ -181,8 +181,8 @@ impl BankBranch {
         let Some(out) = self.outgoing_channels.get_mut(&to) else { return };
         let number = out.enqueue(payload.clone());
         context.send(to, Message::Packet { number, cargo: payload });
-        if !context.is_timer_set(Timer::Retransmit) {
-            context.set_timer(Timer::Retransmit, context.settings().resend);
+        if !context.is_timer_set(Timer::Resend) {
+            context.set_timer(Timer::Resend, context.settings().retransmit_timeout);
         }
     }
 
@@ -194,20 +194,20 @@ impl BankBranch {
         }
         if self.outgoing_channels.values().any(|out| out.messages_to_retransmit().next().is_some()) {
             context.rule("retransmit", || "resends the messages that have not been acknowledged".to_owned());
-            context.set_timer(Timer::Retransmit, context.settings().resend);
+            context.set_timer(Timer::Resend, context.settings().retransmit_timeout);
         }
     }
 
     fn on_packet(&mut self, from: ActorId, sequence: u64, cargo: ChannelPayload, context: &mut Context<'_>) {
-        let unordered = context.settings().potholes.unordered;
+        let unordered = context.settings().potholes.non_fifo;
         let Some(inward) = self.incoming_channels.get_mut(&from) else { return };
         let (taken, upto) = (inward.accept_for_delivery(sequence, unordered), inward.delivered_up_to());
-        context.send(from, Message::Arrived { number: upto });
+        context.send(from, Message::Ack { number: upto });
         if !taken && sequence > upto {
             context.rule("deliver", || {
                 format!("discards message {sequence} from {from}, because message {} is missing", upto + 1)
             });
-            return context.report_fact(Fact::Waited { from, number: sequence });
+            return context.report_fact(Fact::OutOfOrder { from, number: sequence });
         }
         if !taken {
             return context.rule("deliver", || format!("ignores duplicate message {sequence} from {from}, having already delivered messages up to {upto}"));
@@ -217,8 +217,8 @@ impl BankBranch {
                 let content = match &cargo {
                     Money { coins } => pluralize(*coins, "coin"),
                     Marker(snapshot) => format!("the marker for snapshot {snapshot}"),
-                    Look(_) => "a balance request".to_owned(),
-                    Part { .. } => "a recorded state".to_owned(),
+                    GetBalance(_) => "a balance request".to_owned(),
+                    LocalState { .. } => "a recorded state".to_owned(),
                 };
                 let order = match sequence > upto {
                     true => format!("although message {} is missing", upto + 1),
@@ -231,12 +231,12 @@ impl BankBranch {
         match cargo {
             Money { coins } => self.on_money_received(from, coins, context),
             Marker(snapshot) => self.on_marker(from, snapshot, context),
-            Look(snapshot) => {
+            GetBalance(snapshot) => {
                 self.report_balance_recorded(snapshot, context);
-                let part = Part { snapshot, account: self.account, channels: [].into() };
+                let part = LocalState { snapshot, account: self.account, channels: [].into() };
                 self.send_on_channel(from, part, context);
             }
-            Part { snapshot, account, channels } => {
+            LocalState { snapshot, account, channels } => {
                 let in_flight = channels.iter().map(|(_, coins)| *coins).sum();
                 self.on_local_snapshot_report(from, snapshot, (account, in_flight), context);
             }
@@ -245,8 +245,8 @@ impl BankBranch {
 
     fn on_money_received(&mut self, from: ActorId, coins: u64, context: &mut Context<'_>) {
         self.account += coins;
-        context.report_fact(Fact::Got { coins, from });
-        let forgets = context.settings().potholes.forget_channels;
+        context.report_fact(Fact::Received { coins, from });
+        let forgets = context.settings().potholes.ignore_channels;
         context.rule("receive", || {
             let is_recording = self.recordings.values().any(|recording| recording.open.contains(&from));
             let in_flight = match (is_recording, forgets) {
@@ -290,7 +290,7 @@ impl BankBranch {
         context.report_fact(Fact::Begins { snapshot });
         let waiting_requests = vec![(client, number)];
         self.running = Some(GlobalSnapshot { id: snapshot, parts: SortedMap::new(), waiting_requests });
-        let just_asks = context.settings().potholes.just_ask;
+        let just_asks = context.settings().potholes.no_markers;
         context.rule("initiate", || {
             let method = if just_asks {
                 format!("recording its own balance, {}, and asking the other branches for theirs instead of sending \
@@ -300,7 +300,7 @@ impl BankBranch {
         });
         context.concerns(&snapshot);
         if just_asks {
-            self.send_on_all_channels(&Look(snapshot), context);
+            self.send_on_all_channels(&GetBalance(snapshot), context);
             self.report_balance_recorded(snapshot, context);
             return self.on_local_snapshot_report(context.me(), snapshot, (self.account, 0), context);
         }
@@ -321,7 +321,12 @@ impl BankBranch {
         self.recordings.insert(snapshot, recording);
         self.report_balance_recorded(snapshot, context);
         if let Some(from) = marker_sender {
-            context.report_fact(Fact::Closes { snapshot, from, coins: 0, waits: self.is_awaiting_markers() });
+            context.report_fact(Fact::ChannelRecorded {
+                snapshot,
+                from,
+                coins: 0,
+                waits: self.is_awaiting_markers(),
+            });
         }
         let is_late = context.settings().potholes.late_markers;
         context.rule("record", || {
@@ -335,7 +340,7 @@ impl BankBranch {
         context.concerns(&snapshot);
         if is_late {
             self.postponed_markers.push(snapshot);
-            context.set_timer(Timer::SendPostponedMarkers, context.settings().late_markers_bug_delay());
+            context.set_timer(Timer::Late, context.settings().late_markers_bug_delay());
         } else {
             self.send_on_all_channels(&Marker(snapshot), context);
         }
@@ -364,7 +369,12 @@ impl BankBranch {
             context.rule("marker", || {
                 format!("stops recording the channel from {from}, which carried {}", pluralize(coins, "coin"))
             });
-            context.report_fact(Fact::Closes { snapshot, from, coins, waits: self.is_awaiting_markers() });
+            context.report_fact(Fact::ChannelRecorded {
+                snapshot,
+                from,
+                coins,
+                waits: self.is_awaiting_markers(),
+            });
         }
         self.finish_recording_if_complete(snapshot, context);
     }
@@ -380,7 +390,7 @@ impl BankBranch {
             return self.on_local_snapshot_report(snapshot.by, snapshot, amounts, context);
         }
         let (account, channels) = (recording.account, recording.channels.into_iter().collect());
-        self.send_on_channel(snapshot.by, Part { snapshot, account, channels }, context);
+        self.send_on_channel(snapshot.by, LocalState { snapshot, account, channels }, context);
     }
 
     fn on_local_snapshot_report(

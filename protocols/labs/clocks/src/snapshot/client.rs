@@ -62,7 +62,11 @@ impl Requests for BankClient {
     ) -> Option<Span> {
         let ask = open.request.request.clone();
         let (text, node) = (ask.label().into(), open.node);
-        context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
+        context.report_fact(if is_retry {
+            Fact::Retried { text, node }
+        } else {
+            Fact::RequestSent { text, node }
+        });
         context.send(node, Message::Request { number: open.number, ask });
         Some(context.settings().timeout)
     }
@@ -82,7 +86,7 @@ impl Requests for BankClient {
             Total(coins) => (OperationOutcome::Ok, Some(Value::from(coins))),
         };
         let text = open.request.request.label().into();
-        context.report_fact(Fact::Answered { text, answer: response.into(), node: from });
+        context.report_fact(Fact::ResponseReceived { text, answer: response.into(), node: from });
         client.complete_request(open.id, outcome, output, from, context);
     }
 }

@@ -2,7 +2,6 @@
 //! read them.
 
 use super::SnapshotId;
-use super::names::DISPLAY_NAMES;
 use sim::prelude::*;
 
 pub(super) const BANK_BRANCH_ROLE: Role = Role::new(RoleCategory::Follower, "branch", 0);
@@ -19,9 +18,9 @@ pub enum Fact {
     #[says("{me} sends {} to {to}", pluralize(*coins, "coin"))]
     Paid { coins: u64, to: ActorId },
     #[says("{me} receives {} from {from}", pluralize(*coins, "coin"))]
-    Got { coins: u64, from: ActorId },
+    Received { coins: u64, from: ActorId },
     #[says("{me} declines a transfer of {} because its balance is too low", pluralize(*coins, "coin"))]
-    Short { coins: u64 },
+    InsufficientFunds { coins: u64 },
     #[says("{me} initiates snapshot {snapshot}")]
     #[values(snapshot.to_string())]
     #[matters]
@@ -36,7 +35,7 @@ pub enum Fact {
     #[values(coins, from)]
     #[role(if *waits { RECORDING_BRANCH_ROLE } else { BANK_BRANCH_ROLE })]
     #[minor]
-    Closes { snapshot: SnapshotId, from: ActorId, coins: u64, waits: bool },
+    ChannelRecorded { snapshot: SnapshotId, from: ActorId, coins: u64, waits: bool },
     #[says("snapshot {snapshot} completes with a total of {}{}", pluralize(accounts + channels, "coin"), match channels {
         0 => String::new(),
         _ => format!(", including {channels} in flight"),
@@ -45,16 +44,16 @@ pub enum Fact {
     #[matters]
     Taken { snapshot: SnapshotId, accounts: u64, channels: u64 },
     #[says("{me} discards message {number} from {from} because an earlier message has not arrived")]
-    Waited { from: ActorId, number: u64 },
+    OutOfOrder { from: ActorId, number: u64 },
     #[says("{me} recognises request {number} from {client} as a duplicate")]
-    Recognised { client: ActorId, number: u64 },
+    Duplicate { client: ActorId, number: u64 },
     #[says("{me} sends the request “{text}” to {node}")]
-    Asked { text: Arc<str>, node: ActorId },
+    RequestSent { text: Arc<str>, node: ActorId },
     #[says("{me} retries the request “{text}” at {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{me} receives “{}” from {node} in response to “{text}”", DISPLAY_NAMES.reword(answer))]
+    #[says("{me} receives “{}” from {node} in response to “{text}”", answer)]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
+    ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says("{me} gives up on the request “{text}” without knowing its outcome")]
     #[matters]
     GaveUp { text: Arc<str> },

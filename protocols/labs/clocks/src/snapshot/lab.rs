@@ -52,7 +52,7 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
-    let mut claims = vec![always(Invariant::ConsistentCut), always(Invariant::MoneyConserved)];
+    let mut claims = vec![always(Invariant::ConsistentCut), always(Invariant::Conservation)];
     if settings.timeouts_allow_progress() && settings.nodes_can_keep_up() {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, faults));
     }

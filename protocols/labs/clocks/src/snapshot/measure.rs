@@ -10,13 +10,13 @@ sim::measures! {
     let in_flight = sample_facts!(trace, Fact::Taken { channels, .. } => *channels as f64);
 
     /// Requests completed per second.
-    answered in "1/s" = ResponseStats::from_ok_or_failed_operations(trace, end).successes_per_second();
+    throughput in "1/s" = ResponseStats::from_ok_or_failed_operations(trace, end).successes_per_second();
     /// The number of snapshots that completed.
     snapshots = in_flight.count();
     /// The mean time that a snapshot took to complete.
     snapshot_time in "ms" = snapshot_durations_ms(trace).mean();
     /// The mean amount of money that a snapshot found in flight.
-    on_its_way in "coins" = in_flight.mean();
+    in_flight in "coins" = in_flight.mean();
     /// Markers sent per completed snapshot.
     markers = trace.count_messages(&["marker"]) / in_flight.count();
 }
@@ -45,12 +45,12 @@ sim::plots! {
 
     /// The amount of money that each node's latest snapshot found in flight between accounts.
     "on-its-way": "Money in flight" in "coins" {
-        "on its way" => PlottedQuantity::fact_value_per_actor("taken", 2),
+        "in flight" => PlottedQuantity::fact_value_per_actor("taken", 2),
     }
 
     /// Requests per second that completed, and requests that were rejected or abandoned.
     "answers": "Throughput" in "1/s" {
         "answered" => PlottedQuantity::SuccessRate,
-        "refused or given up" => PlottedQuantity::FailureRate,
+        "rejected or abandoned" => PlottedQuantity::FailureRate,
     }
 }

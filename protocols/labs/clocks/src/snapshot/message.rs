@@ -1,6 +1,5 @@
 //! The messages on the channels between nodes, and between clients and nodes.
 
-use super::names::DISPLAY_NAMES;
 use sim::prelude::*;
 
 /// A snapshot ID: the initiator and its sequence number, starting at 1.
@@ -20,10 +19,10 @@ pub enum ChannelPayload {
     /// A Chandy-Lamport marker. It separates the messages sent before the sender recorded its state from those sent afterwards.
     #[says("marker {it}")]
     Marker(SnapshotId),
-    /// Asks the receiving branch to report its balance for this snapshot. With the `just_ask` bug, the initiator sends this
+    /// Asks the receiving branch to report its balance for this snapshot. With the `no_markers` bug, the initiator sends this
     /// instead of markers.
     #[says("get balance")]
-    Look(SnapshotId),
+    GetBalance(SnapshotId),
     /// A node's report to the initiator: its recorded balance, and the money in flight on each incoming
     /// channel.
     #[says("balance {account}")]
@@ -31,7 +30,7 @@ pub enum ChannelPayload {
         "local state for snapshot {snapshot}, with a balance of {account} and {} in flight",
         describe_channel_states(channels)
     )]
-    Part { snapshot: SnapshotId, account: u64, channels: Arc<[(ActorId, u64)]> },
+    LocalState { snapshot: SnapshotId, account: u64, channels: Arc<[(ActorId, u64)]> },
 }
 
 fn describe_channel_states(channels: &[(ActorId, u64)]) -> String {
@@ -53,13 +52,13 @@ pub enum Response {
     #[says("ok")]
     #[named("sent")]
     MoneySent,
-    #[says("too little")]
+    #[says("insufficient funds")]
     #[named("too-little")]
     InsufficientBalance,
     #[says("no such node")]
     #[named("nobody")]
     UnknownRecipient,
-    #[says("{it} in all")]
+    #[says("total {it}")]
     Total(u64),
 }
 
@@ -70,19 +69,19 @@ pub enum Message {
     #[named(cargo.kind())]
     #[says("{}", cargo.label())]
     #[detail("message {number}: {}", cargo.detail())]
-    #[asks(!matches!(cargo, ChannelPayload::Part { .. }))]
+    #[asks(!matches!(cargo, ChannelPayload::LocalState { .. }))]
     Packet { number: u64, cargo: ChannelPayload },
     /// A cumulative acknowledgement of all messages up to sequence number `number`.
     #[says("ack")]
     #[detail("acknowledges all messages up to number {number}")]
     #[routine]
-    Arrived { number: u64 },
+    Ack { number: u64 },
     #[named(ask.kind())]
     #[says("{}", ask.label())]
     #[detail("request {number}: {}", ask.label())]
     #[asks]
     Request { number: u64, ask: ClientRequest },
-    #[says("{}", DISPLAY_NAMES.reword(&answer.label()))]
-    #[detail("response to request {number}: {}", DISPLAY_NAMES.reword(&answer.label()))]
+    #[says("{}", answer.label())]
+    #[detail("response to request {number}: {}", answer.label())]
     Reply { number: u64, answer: Response },
 }

@@ -67,17 +67,12 @@ pub enum Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// Retransmits unacknowledged messages.
-    #[named("resend")]
-    Retransmit,
+    Resend,
     /// Sends the markers that the `late_markers` bug postponed.
-    #[named("late")]
-    SendPostponedMarkers,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Late,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 // The network delivers datagrams. FIFO order comes from the channels' sequence numbers and acknowledgements.

@@ -49,7 +49,8 @@ const MAX_OPEN_SNAPSHOTS: usize = 32;
 
 impl sim::Monitor<ChandyLamport> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let balances: SortedMap<_, _> = settings.node_ids().map(|node| (node, settings.opening)).collect();
+        let balances: SortedMap<_, _> =
+            settings.node_ids().map(|node| (node, settings.opening_balance)).collect();
         let past_balances = VecDeque::from([Arc::new(balances.clone())]);
         let (nodes, expected_total_money) = (settings.node_ids().collect(), settings.total_money());
         Self { branch_ids: nodes, expected_total_money, past_balances, balances, ..Self::default() }
@@ -63,15 +64,15 @@ impl sim::Monitor<ChandyLamport> for Monitor {
                 *self.cumulative_money_sent.entry((id, *to)).or_default() += coins;
                 self.set_balance(id, self.balance_of(id).saturating_sub(*coins));
             }
-            Fact::Got { coins, from } => {
+            Fact::Received { coins, from } => {
                 *self.cumulative_money_received.entry((*from, id)).or_default() += coins;
                 self.set_balance(id, self.balance_of(id) + coins);
             }
             Fact::Begins { .. } => {
-                report.goal_reached_if(!self.open_snapshots.is_empty(), SometimesConcurrentSnapshots)
+                report.goal_reached_if(!self.open_snapshots.is_empty(), TwoSnapshotsOverlap)
             }
             Fact::Records { snapshot, coins, .. } => self.on_state_recorded(id, *snapshot, *coins),
-            Fact::Closes { snapshot, from, coins, .. } => {
+            Fact::ChannelRecorded { snapshot, from, coins, .. } => {
                 let Some(tracked) = Arc::make_mut(&mut self.open_snapshots).get_mut(snapshot) else { return };
                 tracked.money_recorded_in_flight.insert((*from, id), *coins);
             }
@@ -117,9 +118,9 @@ impl Monitor {
 
     fn check_snapshot(&mut self, snapshot: SnapshotId, total: u64, report: &mut MonitorReport) {
         let Some(tracked) = Arc::make_mut(&mut self.open_snapshots).remove(&snapshot) else { return };
-        report.goal_reached(SometimesSnapshotCompletion);
+        report.goal_reached(SnapshotCompletes);
         let has_money_in_flight = tracked.money_recorded_in_flight.values().any(|coins| *coins > 0);
-        report.goal_reached_if(has_money_in_flight, SometimesInFlightMoney);
+        report.goal_reached_if(has_money_in_flight, MoneyInFlight);
         let mut first_wrong_channel = None;
         for from in &self.branch_ids {
             for to in self.branch_ids.iter().filter(|to| *to != from) {
@@ -147,7 +148,7 @@ impl Monitor {
                 first_wrong_channel = first_wrong_channel.or(Some((*from, *to)));
             }
         }
-        report.violation_if(total != self.expected_total_money, MoneyConserved, || {
+        report.violation_if(total != self.expected_total_money, Conservation, || {
             let (shown, actual) = (pluralize(total, "coin"), self.expected_total_money);
             format!("snapshot {snapshot} shows a total of {shown}, but the system holds {actual}")
         });
@@ -163,7 +164,7 @@ impl Monitor {
         if wanted <= self.past_balances.len() as u64 {
             let mut states = self.past_balances.iter().rev().take(wanted as usize);
             let existed = states.any(|balances| **balances == tracked.recorded_balances);
-            report.goal_reached_if(!existed, SometimesSnapshotOfUnvisitedState);
+            report.goal_reached_if(!existed, RecordedStateNeverExisted);
         }
     }
 }
@@ -195,7 +196,7 @@ mod tests {
     }
 
     fn closes(from: ActorId, coins: u64) -> Fact {
-        Fact::Closes { snapshot: FIRST, from, coins, waits: false }
+        Fact::ChannelRecorded { snapshot: FIRST, from, coins, waits: false }
     }
 
     fn taken(accounts: u64, channels: u64) -> Fact {
@@ -205,7 +206,7 @@ mod tests {
     #[test]
     fn money_in_flight_must_be_recorded_in_its_channel() {
         let paid = (N1, Fact::Paid { coins: 20, to: N2 });
-        let got = (N2, Fact::Got { coins: 20, from: N1 });
+        let got = (N2, Fact::Received { coins: 20, from: N1 });
         let cut = |channel| {
             [
                 paid.clone(),
@@ -226,7 +227,7 @@ mod tests {
         let facts = [
             (N1, records(100)),
             (N1, Fact::Paid { coins: 20, to: N2 }),
-            (N2, Fact::Got { coins: 20, from: N1 }),
+            (N2, Fact::Received { coins: 20, from: N1 }),
             (N2, records(120)),
             (N1, taken(220, 0)),
         ];

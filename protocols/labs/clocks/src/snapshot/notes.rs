@@ -8,9 +8,9 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let potholes = Settings::read(parameters).potholes;
     let mut notes = Vec::new();
     let marker_bugs =
-        [("ignore_channels", potholes.forget_channels), ("late_markers", potholes.late_markers)];
+        [("ignore_channels", potholes.ignore_channels), ("late_markers", potholes.late_markers)];
     for (planted_bug, on) in marker_bugs {
-        if on && potholes.just_ask {
+        if on && potholes.no_markers {
             notes.push(format!("{planted_bug}=on has no effect, because no_markers=on sends no markers."));
         }
     }

@@ -17,7 +17,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ChandyLamport>) -> Vec<(Inva
                 taken.id
             )
         };
-        (accounts + channels != total).then(|| (Invariant::MoneyConserved, sentence()))
+        (accounts + channels != total).then(|| (Invariant::Conservation, sentence()))
     };
     taken.filter_map(check).collect()
 }

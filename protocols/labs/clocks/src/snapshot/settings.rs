@@ -15,27 +15,27 @@ pub struct Settings {
     pub clients: u16,
     /// The balance of each account at the start of the run.
     #[count(100, 0..=100_000, "coins")]
-    pub opening: u64,
+    pub opening_balance: u64,
     /// How long a node waits for an acknowledgement before it retransmits a message.
     #[span(150ms, 5ms..=60s)]
-    pub resend: Span,
+    pub retransmit_timeout: Span,
     #[common(10ms)]
     pub latency_min: Span,
     #[common(40ms)]
     pub latency_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common(80ms)]
-    pub think: Span,
+    pub think_time: Span,
     /// The percentage of background requests that take a snapshot.
     #[count(10, 0..=100, "%")]
     pub snapshots: u64,
     #[common(600ms)]
     pub timeout: Span,
     #[common(5s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -44,17 +44,17 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The initiator sends no markers. It asks every node for its balance and adds up the responses.
-    #[breaks("Query balances without markers", Invariant::ConsistentCut, Invariant::MoneyConserved)]
-    pub just_ask: bool,
+    #[breaks("Query balances without markers", Invariant::ConsistentCut, Invariant::Conservation)]
+    pub no_markers: bool,
     /// A snapshot records each node's balance but not the money in flight between nodes.
-    #[breaks("Ignore channel state", Invariant::ConsistentCut, Invariant::MoneyConserved)]
-    pub forget_channels: bool,
+    #[breaks("Ignore channel state", Invariant::ConsistentCut, Invariant::Conservation)]
+    pub ignore_channels: bool,
     /// After recording its state, a node keeps sending money for a while before it sends its markers.
-    #[breaks("Send markers late", Invariant::ConsistentCut, Invariant::MoneyConserved)]
+    #[breaks("Send markers late", Invariant::ConsistentCut, Invariant::Conservation)]
     pub late_markers: bool,
     /// A node delivers each message as soon as it arrives, so messages and markers can overtake each other.
-    #[breaks("Non-FIFO channels", Invariant::ConsistentCut, Invariant::MoneyConserved)]
-    pub unordered: bool,
+    #[breaks("Non-FIFO channels", Invariant::ConsistentCut, Invariant::Conservation)]
+    pub non_fifo: bool,
 }
 
 impl Settings {
@@ -64,7 +64,7 @@ impl Settings {
 
     /// The total amount of money in the system.
     pub fn total_money(&self) -> u64 {
-        self.opening * u64::from(self.nodes)
+        self.opening_balance * u64::from(self.nodes)
     }
 
     /// How long the `late_markers` bug postpones markers.
@@ -81,9 +81,9 @@ impl Settings {
     pub(super) fn progress_relations(&self) -> [Relation; 1] {
         [Relation::above(
             "client_deadline",
-            self.give_up,
+            self.client_deadline,
             "the longest response time",
-            self.latency_max * 6 + self.work * 12,
+            self.latency_max * 6 + self.processing_time * 12,
         )]
     }
 
@@ -95,15 +95,19 @@ impl Settings {
     pub(super) fn load_relations(&self) -> [Relation; 1] {
         [Relation::at_least(
             "retransmit_timeout",
-            self.resend,
+            self.retransmit_timeout,
             "the time to process a burst of messages",
-            self.work * (8 * u64::from(self.nodes + self.clients)),
+            self.processing_time * (8 * u64::from(self.nodes + self.clients)),
         )]
     }
 
     /// The longest that a client should have to wait for a response after all faults have healed. This covers retransmission,
     /// clearing the backlog, and three more message hops for a snapshot.
     pub fn recovery_time_bound(&self) -> Span {
-        self.resend * 12 + self.latency_max * 12 + self.timeout * 4 + self.think * 2 + Span::secs(1)
+        self.retransmit_timeout * 12
+            + self.latency_max * 12
+            + self.timeout * 4
+            + self.think_time * 2
+            + Span::secs(1)
     }
 }

@@ -22,8 +22,13 @@ fn describe_branch(branch: &BankBranch, view: &mut ActorView) {
     }
     // Omit the unit, because with it only some balances would fit in the node's disc.
     view.badge = branch.account.to_string();
-    view.add_field("account", "balance", branch.account, "got");
-    view.add_field("unknown", "money sent but not acknowledged", branch.unacknowledged_money(), "paid");
+    view.add_field("balance", "balance", branch.account, "received");
+    view.add_field(
+        "unacknowledged",
+        "money sent but not acknowledged",
+        branch.unacknowledged_money(),
+        "paid",
+    );
     for (snapshot, recording) in &branch.recordings {
         view.subline = format!("waiting for markers from {}", join_with(&recording.open, ", "));
         let in_flight: u64 = recording.channels.values().sum();
@@ -35,7 +40,7 @@ fn describe_branch(branch: &BankBranch, view: &mut ActorView) {
     if let Some(taken) = &branch.taken {
         let (accounts, channels) = taken.balance_and_in_flight_totals();
         view.add_field("total", "total in latest snapshot", accounts + channels, "taken");
-        view.add_field("way", "in flight in latest snapshot", channels, "taken");
+        view.add_field("in-flight", "in flight in latest snapshot", channels, "taken");
     }
 }
 

@@ -91,7 +91,7 @@ fn branch_index(branch: ActorId) -> usize {
 
 pub(super) fn draw(cluster: &Cluster<'_, ChandyLamport>, past: &TraceSoFar<'_>) -> Whiteboard {
     let (settings, focus) = (cluster.settings, past.time_in_view());
-    let age = MAX_SHOWN_SNAPSHOT_AGE.max((settings.latency_max + settings.resend) * 6);
+    let age = MAX_SHOWN_SNAPSHOT_AGE.max((settings.latency_max + settings.retransmit_timeout) * 6);
     // A scene's total must not be that of an earlier step's snapshot.
     let since = past.scene_start().filter(|_| past.is_requested("recorded")).unwrap_or(Time::ZERO);
     let recent = || past.recent_facts::<Fact>(age).take_while(move |(at, ..)| *at >= since);
@@ -150,7 +150,7 @@ impl SnapshotCut {
                 Fact::Records { snapshot, coins, .. } if Some(snapshot) == id => {
                     cut.recorded_balances[me] = Some((at, coins))
                 }
-                Fact::Closes { snapshot, coins, .. } if Some(snapshot) == id => {
+                Fact::ChannelRecorded { snapshot, coins, .. } if Some(snapshot) == id => {
                     cut.in_flight_coins_by_receiver[me] += coins;
                     cut.markers.extend(past.message_handled_in(event).map(|marker| (marker, me, at)));
                 }
@@ -167,7 +167,7 @@ impl SnapshotCut {
                     delivered_by: None,
                     endpoints_after_cut: [has_recorded, true],
                 }),
-                Fact::Got { coins, from } => {
+                Fact::Received { coins, from } => {
                     let mut open = cut.transfers[settled..].iter_mut().filter(|it| it.received_at.is_none());
                     let key = (branch_index(from), me, coins);
                     let arrived = open.find(|it| (it.sender_index, it.receiver_index, it.coins) == key);
@@ -335,7 +335,7 @@ impl SnapshotCut {
         let mut cells = Vec::from_iter(balances.map(|coins| cell(coins, Plain)));
 
         // Merely asking for the balances records no channels.
-        if !settings.potholes.just_ask {
+        if !settings.potholes.no_markers {
             let in_flight = self.recorded_total_coins.map(|_| self.in_flight_coins_by_receiver.iter().sum());
             headings.push("channels".to_owned());
             cells.push(cell(in_flight, Plain));

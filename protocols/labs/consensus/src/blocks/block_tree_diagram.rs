@@ -90,7 +90,7 @@ pub(super) fn block_tree_panel(cluster: &Cluster<'_, LedgerProtocol>, past: &Tra
     };
     let facts = past.facts((Time::ZERO, past.time_in_view())).rev().take(MAX_FACTS_SCANNED_PER_DIAGRAM);
     let recent_fork_events =
-        facts.filter(|it| matches!(it.2, Fact::Drops { .. } | Fact::Refuses { .. })).collect();
+        facts.filter(|it| matches!(it.2, Fact::Reorganises { .. } | Fact::Refuses { .. })).collect();
     let mut scene = BlockTreeDiagram {
         settings: cluster.settings,
         chains: &chains,
@@ -135,7 +135,7 @@ impl<'a> BlockTreeDiagram<'a> {
     /// Returns the switch to another branch that a node made at `time`, or `None` if no node switched then.
     fn branch_switch_at(&self, time: Time) -> Option<BranchSwitch<'a>> {
         self.recent_fork_events.iter().find_map(|&(at, _, fact)| match fact {
-            Fact::Drops { height, payments, .. } if at == time => {
+            Fact::Reorganises { height, payments, .. } if at == time => {
                 Some(BranchSwitch { fork_height: height - 1, orphaned_payments: payments })
             }
             _ => None,
@@ -272,8 +272,9 @@ impl<'a> BlockTreeDiagram<'a> {
             return lines.push(DiagramItem::new("no payments", Faint));
         };
         let (buyer, is_diverted) = (payment.coin.owner, payment.to != self.shop_chain.node_id);
-        let is_lost =
-            self.settings.potholes.forget_undone && !on_chain && self.orphaned_payments.contains(payment);
+        let is_lost = self.settings.potholes.forget_reorged_payments
+            && !on_chain
+            && self.orphaned_payments.contains(payment);
         let (text, style) = match block.payments.len() {
             _ if is_diverted => (format!("{buyer} pays itself"), InTransition),
             _ if stolen.is_some() => (format!("{buyer} pays the shop"), Plain),
@@ -296,7 +297,7 @@ impl<'a> BlockTreeDiagram<'a> {
             let mut sales = block.payments.iter().filter(|payment| payment.to == self.shop_chain.node_id);
             sales.find_map(|payment| Some((block, payment, self.double_spending_block(payment.coin)?)))
         })?;
-        let (buyer, wait) = (payment.coin.owner, pluralize(self.settings.depth, "confirmation"));
+        let (buyer, wait) = (payment.coin.owner, pluralize(self.settings.confirmations, "confirmation"));
         Some(format!(
             "Double spend: miner {buyer} paid the shop in {}'s block {}, and the shop delivered the {} after {wait}. {buyer} then \
              published a longer branch that it had mined in secret, in which its own block {} pays the same coin back to {buyer}. \
@@ -310,8 +311,9 @@ impl<'a> BlockTreeDiagram<'a> {
             Some(text) => panel.add_note(&text, Violation),
             None => whiteboard_helpers::add_violation_note(panel, past),
         }
-        let latest = self.recent_fork_events.iter().find(|(.., fact)| matches!(fact, Fact::Drops { .. }));
-        if let (Some((at, node, Fact::Drops { count, height, .. })), []) = (latest, &panel.notes[..]) {
+        let latest =
+            self.recent_fork_events.iter().find(|(.., fact)| matches!(fact, Fact::Reorganises { .. }));
+        if let (Some((at, node, Fact::Reorganises { count, height, .. })), []) = (latest, &panel.notes[..]) {
             let (blocks, fork) = (pluralize(*count, "block"), height - 1);
             let text = format!(
                 "Last reorganisation: at {at}, {node} orphaned {blocks} after block {fork} and switched to another branch."
@@ -326,11 +328,11 @@ impl<'a> BlockTreeDiagram<'a> {
             );
             panel.add_note(&text, if past.violation().is_some() { Violation } else { InTransition });
         }
-        let wait = pluralize(self.settings.depth, "confirmation");
+        let wait = pluralize(self.settings.confirmations, "confirmation");
         let usual = if self.settings.potholes.deliver_too_soon { ", instead of the usual six" } else { "" };
         let key = format!(
             "Each block points to its parent. Miner n1 has {} % of the hash rate. The shop delivers after {wait}{usual}.",
-            self.settings.power
+            self.settings.hash_rate
         );
         panel.add_note(&key, Faint);
     }

@@ -11,7 +11,7 @@ use super::miner::PEER_TABLE_SLOTS;
 use super::{Coin, Context, Fact, Message, Miner, Payment};
 use sim::prelude::*;
 
-pub(super) const BYZANTINE_STRATEGY_IDS: &[&str] = &["selfish", "steal", "split-view"];
+pub(super) const BYZANTINE_STRATEGY_IDS: &[&str] = &["selfish", "double-spend", "split-view"];
 
 /// A miner that attempts a double spend abandons its secret branch once the public chain is this many blocks longer,
 /// because it is then unlikely to catch up.
@@ -31,7 +31,7 @@ impl MiningStrategy {
     pub fn active_on_this_node(context: &Context<'_>) -> Self {
         match context.byzantine_behaviour() {
             Some("selfish") => MiningStrategy::Selfish,
-            Some("steal") => MiningStrategy::DoubleSpend,
+            Some("double-spend") => MiningStrategy::DoubleSpend,
             _ => MiningStrategy::Honest,
         }
     }
@@ -125,7 +125,7 @@ impl Miner {
             format!("publishes its branch up to block {upto}, while the public chain has height {public}")
         });
         if blocks_to_keep == 0 {
-            context.report_fact(Fact::Shows { count: upto - from });
+            context.report_fact(Fact::Publishes { count: upto - from });
             self.secret.double_spend_attempt = None;
         }
         self.broadcast_blocks(from, upto, context);
@@ -180,21 +180,21 @@ impl Miner {
     fn try_double_spend(&mut self, context: &mut Context<'_>) {
         let Some(attempt) = &self.secret.double_spend_attempt else { return };
         if attempt.goods_received && self.chain.height() > self.secret.public_chain_height {
-            context.report_fact(Fact::Robs { text: Arc::clone(&attempt.payment_to_shop.text) });
+            context.report_fact(Fact::DoubleSpends { text: Arc::clone(&attempt.payment_to_shop.text) });
             self.publish_withheld_blocks(0, context);
         }
     }
 
     /// Mounts an eclipse attack: connects to every other miner under enough fake identities to fill its peer table. Does nothing
-    /// unless this miner is a double-spender and the `neighbours_who_call` pothole is on.
+    /// unless this miner is a double-spender and the `unfiltered_peers` pothole is on.
     pub fn launch_eclipse_attack(&self, context: &mut Context<'_>) {
         let settings = context.settings();
         let is_thief = || MiningStrategy::active_on_this_node(context) == MiningStrategy::DoubleSpend;
-        if !settings.potholes.neighbours_who_call || !is_thief() {
+        if !settings.potholes.unfiltered_peers || !is_thief() {
             return;
         }
         let (me, shop) = (context.me(), settings.shop_id());
         let miners = settings.node_ids().filter(|node| *node != me && *node != shop);
-        context.broadcast(miners, &Message::Call { names: PEER_TABLE_SLOTS });
+        context.broadcast(miners, &Message::Connect { names: PEER_TABLE_SLOTS });
     }
 }

@@ -45,7 +45,7 @@ impl Requests for Buyer {
         let coin = Coin { owner: context.me(), number: open.number };
         let payment = Payment { coin, to: open.node, text: Arc::clone(&text) };
         context.rule("buy", || format!("pays {} for {text} with its coin {}", open.node, coin.number));
-        context.report_fact(if is_retry { Fact::Retried { text } } else { Fact::Asked { text } });
+        context.report_fact(if is_retry { Fact::Retried { text } } else { Fact::RequestSent { text } });
         context.send(open.node, Message::Order { number: open.number, payment });
         Some(context.settings().timeout)
     }
@@ -57,8 +57,8 @@ impl Requests for Buyer {
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Reply { number, answer } = message else { return };
         let Some(open) = client.take_request_for_response(number, context) else { return };
-        let told: Arc<str> = answer.trace_text().into();
-        context.report_fact(Fact::Answered { text: open.request, answer: Arc::clone(&told) });
+        let told: Arc<str> = answer.label().into();
+        context.report_fact(Fact::ResponseReceived { text: open.request, answer: Arc::clone(&told) });
         let (outcome, output) = match answer {
             OrderOutcome::Delivered => (OperationOutcome::Ok, None),
             _ => (OperationOutcome::Failed, Some(Value::Text(told))),

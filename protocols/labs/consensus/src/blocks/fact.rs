@@ -9,7 +9,7 @@ pub(super) const MINER_ROLE: Role = Role::new(RoleCategory::Follower, "miner", 0
 pub(super) const WITHHOLDING_MINER_ROLE: Role = Role::new(RoleCategory::Candidate, "hides blocks", 0);
 pub(super) const SHOP_ROLE: Role = Role::new(RoleCategory::Learner, "shop", 0);
 pub(super) const LOG_OPERATOR_ROLE: Role = Role::new(RoleCategory::Leader, "operator", 0);
-pub(super) const LOG_WITNESS_ROLE: Role = Role::new(RoleCategory::Follower, "watcher", 0);
+pub(super) const LOG_WITNESS_ROLE: Role = Role::new(RoleCategory::Follower, "witness", 0);
 
 #[derive(Clone, Debug, PartialEq, Serialize, sim::Fact)]
 pub enum Fact {
@@ -21,10 +21,9 @@ pub enum Fact {
     Starts { role: Role, size: u64 },
 
     #[says("{me} mines block {height}")]
-    Finds { height: u64 },
+    Mines { height: u64 },
     #[says("{me} misses its chance to mine a block, because it was paused")]
-    #[named("slept")]
-    MiningChanceLostToPause,
+    MissedBlock,
     #[says(
         "{me} adds {} block {height} to its chain",
         if me == *miner { "its own".to_owned() } else { format!("{miner}'s") }
@@ -36,7 +35,7 @@ pub enum Fact {
     #[says("{me} abandons {} and switches to a branch with {} work", format_block_range(*height, *count), less_or_more(*has, *had))]
     #[values(count, height)]
     #[matters]
-    Drops { count: u64, height: u64, had: u64, has: u64, payments: Arc<[Payment]> },
+    Reorganises { count: u64, height: u64, had: u64, has: u64, payments: Arc<[Payment]> },
     #[says("{me} returns the payment for {text} to its mempool")]
     Returns { text: Arc<str> },
     #[says("{me} rejects {miner}'s block {height}, because its rules allow only one payment per block")]
@@ -49,7 +48,7 @@ pub enum Fact {
     #[says("{me} publishes {}", pluralize(*count, "secret block"))]
     #[role(MINER_ROLE)]
     #[matters]
-    Shows { count: u64 },
+    Publishes { count: u64 },
     #[says("{me} abandons {}", pluralize(*count, "secret block"))]
     #[role(MINER_ROLE)]
     #[matters]
@@ -59,7 +58,7 @@ pub enum Fact {
     Pays { text: Arc<str> },
     #[says("{me} completes a double spend, keeping both the goods ({text}) and the coin that paid for them")]
     #[matters]
-    Robs { text: Arc<str> },
+    DoubleSpends { text: Arc<str> },
 
     #[says("{}", describe_appended_log_entry(me, text, *size))]
     #[values(size, text)]
@@ -86,12 +85,12 @@ pub enum Fact {
     Declines { text: Arc<str>, to: ActorId },
 
     #[says("{me} orders {text} and sends its payment")]
-    Asked { text: Arc<str> },
+    RequestSent { text: Arc<str> },
     #[says("{me} retries its order for {text}")]
     Retried { text: Arc<str> },
-    #[says("{me} receives the response “{}” to its order for {text}", DISPLAY_NAMES.reword(answer))]
+    #[says("{me} receives the response “{}” to its order for {text}", answer)]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str> },
+    ResponseReceived { text: Arc<str>, answer: Arc<str> },
     #[says("{me} gives up on its order for {text}")]
     #[matters]
     GaveUp { text: Arc<str> },

@@ -8,7 +8,7 @@ use sim::figure::{Axis, CurveScenario, FigureReproductionMethod, ReferenceCurve,
 const ROSENFELD_SUCCESS_RATES: &[(f64, f64)] =
     &[(1.0, 60.0), (2.0, 43.2), (3.0, 32.616), (4.0, 25.207), (5.0, 19.762), (6.0, 15.645), (10.0, 6.511)];
 /// The fault script for the double-spending figure's runs: miner n1 attempts double spends from the start.
-const DOUBLE_SPEND_SCRIPT: &[&str] = &["0s lie n1 steal"];
+const DOUBLE_SPEND_SCRIPT: &[&str] = &["0s byzantine n1 double-spend"];
 
 sim::figures! {
     /// How often a double spend succeeds, by the number of confirmations that the shop waits for. The
@@ -23,17 +23,17 @@ sim::figures! {
         x: Axis::linear("confirmations required", "blocks"),
         y: Axis::linear("successful double spends", "%"),
         published: &[
-            ReferenceCurve { name: "10 % of the power", points: &[(1.0, 20.0), (2.0, 5.6), (3.0, 1.712)] },
-            ReferenceCurve { name: "30 % of the power", points: ROSENFELD_SUCCESS_RATES },
+            ReferenceCurve { name: "10% of the hash rate", points: &[(1.0, 20.0), (2.0, 5.6), (3.0, 1.712)] },
+            ReferenceCurve { name: "30% of the hash rate", points: ROSENFELD_SUCCESS_RATES },
         ],
         ours: FigureReproductionMethod::Along {
-            parameter: "depth",
+            parameter: "confirmations",
             values: &["1", "2", "3", "4", "5", "6", "10"],
-            measure: "stolen",
+            measure: "double_spend_rate",
             summary: Statistic::Mean,
             settings: &[
-                CurveScenario { name: "10 % of the power", set: &["power=10", "load=off", "clients=0"], at: DOUBLE_SPEND_SCRIPT },
-                CurveScenario { name: "30 % of the power", set: &["power=30", "load=off", "clients=0"], at: DOUBLE_SPEND_SCRIPT },
+                CurveScenario { name: "10% of the hash rate", set: &["hash_rate=10", "load=off", "clients=0"], at: DOUBLE_SPEND_SCRIPT },
+                CurveScenario { name: "30% of the hash rate", set: &["hash_rate=30", "load=off", "clients=0"], at: DOUBLE_SPEND_SCRIPT },
             ],
             seeds: 48,
             length: Span::secs(300),
@@ -52,18 +52,18 @@ sim::figures! {
         y: Axis::linear("share of the main chain", "%"),
         published: &[
             ReferenceCurve {
-                name: "selfish",
+                name: "selfish mining",
                 points: &[(10.0, 3.56), (20.0, 12.97), (30.0, 27.31), (35.0, 36.65), (40.0, 48.37)],
             },
         ],
         ours: FigureReproductionMethod::Along {
-            parameter: "power",
+            parameter: "hash_rate",
             values: &["10", "20", "30", "35", "40"],
-            measure: "first_has",
+            measure: "n1_block_share",
             summary: Statistic::Mean,
             settings: &[
-                CurveScenario { name: "selfish", set: &["load=off", "clients=0"], at: &["0s lie n1 selfish"] },
-                CurveScenario { name: "honest", set: &["load=off", "clients=0"], at: &[] },
+                CurveScenario { name: "selfish mining", set: &["load=off", "clients=0"], at: &["0s byzantine n1 selfish"] },
+                CurveScenario { name: "honest mining", set: &["load=off", "clients=0"], at: &[] },
             ],
             seeds: 48,
             length: Span::secs(300),

@@ -48,17 +48,17 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let mut claims = Vec::new();
     // A payment that drops out of a chain returns only if the shop resends it and the miners have time to receive it.
     let keeps_up = settings.can_keep_up_with_load();
-    if settings.ledger == LedgerKind::SignedLog || (settings.rebroadcast && keeps_up) {
-        claims.push(always(Invariant::DeliveredGoodsArePaid));
+    if settings.ledger == LedgerKind::Log || (settings.rebroadcast && keeps_up) {
+        claims.push(always(Invariant::PaymentFinality));
     }
     match settings.ledger {
-        LedgerKind::Blockchain => {
-            claims.extend([Invariant::PaymentsSurviveReorg, Invariant::ChainWorkNeverDecreases].map(always));
-            claims.extend(keeps_up.then(|| always(Invariant::ChainsConverge)));
+        LedgerKind::Chain => {
+            claims.extend([Invariant::PaymentsSurvive, Invariant::MostWork].map(always));
+            claims.extend(keeps_up.then(|| always(Invariant::Convergent)));
         }
         // Witnesses can expose an operator that lies, but cannot stop it from signing two logs.
-        LedgerKind::SignedLog => {
-            let name = Invariant::OperatorNeverEquivocates.name();
+        LedgerKind::Log => {
+            let name = Invariant::LogConsistency.name();
             claims.push(GuaranteeClaim::always(name, &ToleratedFaults::standard()));
         }
     }
@@ -72,8 +72,8 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
     if guarantee == "progress" {
         settings.progress_relations()
-    } else if [Invariant::DeliveredGoodsArePaid.name(), Invariant::ChainsConverge.name()].contains(&guarantee)
-        && settings.ledger == LedgerKind::Blockchain
+    } else if [Invariant::PaymentFinality.name(), Invariant::Convergent.name()].contains(&guarantee)
+        && settings.ledger == LedgerKind::Chain
     {
         settings.load_relations().to_vec()
     } else {

@@ -40,7 +40,7 @@ impl SignedLogNode {
             _ => fact::LOG_WITNESS_ROLE,
         };
         context.report_fact(Fact::Starts { role, size: history.size() });
-        context.set_timer(Timer::SyncWithPeers, context.settings().status);
+        context.set_timer(Timer::Status, context.settings().status_interval);
         Self {
             role,
             history,
@@ -55,8 +55,8 @@ impl SignedLogNode {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Timer(Timer::SyncWithPeers) => {
-                context.set_timer(Timer::SyncWithPeers, context.settings().status);
+            Event::Timer(Timer::Status) => {
+                context.set_timer(Timer::Status, context.settings().status_interval);
                 if context.me() != LOG_OPERATOR {
                     self.request_new_log_entries(context);
                     self.ask_witnesses_to_confirm_head(context);
@@ -82,16 +82,16 @@ impl SignedLogNode {
                 }
             }
             Message::Payment(payment) => self.append_payment(payment, context),
-            Message::News { size } => self.send_log_entries(from, size, context),
+            Message::Poll { size } => self.send_log_entries(from, size, context),
             Message::Entries { head, first, entries } => self.on_entries(head, first, &entries, context),
-            Message::Same(head) => self.on_compare_log_request(from, head, context),
+            Message::Compare(head) => self.on_compare_log_request(from, head, context),
             // The shop may have lost that tree head in a crash and received a different log since, so check it again.
             Message::Agree { head } if head.try_detect_conflict(&self.history) == Some(false) => {
                 let agreed = self.agreed.entry(from).or_default();
                 *agreed = head.size.max(*agreed);
                 self.try_settle_orders_paid_with(&self.shop.coins_of_open_orders(), context);
             }
-            Message::Differ { heads } => {
+            Message::Conflict { heads } => {
                 let Some(other) = heads.iter().find(|head| self.conflicts_with_own_log(head)) else { return };
                 self.record_conflicting_head(*other, context);
             }
@@ -145,7 +145,7 @@ impl SignedLogNode {
         let Some(head) = history.signed_tree_head() else { return };
         let entries = history.entries().range(first_index.min(head.size), head.size).cloned().collect();
         let message = Message::Entries { head, first: first_index, entries };
-        let skip_fsync = context.settings().potholes.sign_too_soon;
+        let skip_fsync = context.settings().potholes.sign_before_fsync;
         context.rule("sign", || {
             let is_early = skip_fsync && self.unsynced_writes.pending_sync().is_some();
             let sends = format!("sends {reader} a signed tree head of size {}", head.size);
@@ -163,7 +163,7 @@ impl SignedLogNode {
 
     fn request_new_log_entries(&self, context: &mut Context<'_>) {
         if self.proof.is_none() {
-            context.send(LOG_OPERATOR, Message::News { size: self.history.size() });
+            context.send(LOG_OPERATOR, Message::Poll { size: self.history.size() });
         }
     }
 
@@ -226,7 +226,7 @@ impl SignedLogNode {
             self.record_conflicting_head(head, context);
         }
         if let Some(heads) = self.proof {
-            context.send(shop, Message::Differ { heads });
+            context.send(shop, Message::Conflict { heads });
         } else if head.try_detect_conflict(&self.history) == Some(false) {
             context.rule("witness", || {
                 format!("confirms the shop's tree head of size {}, which matches its own log", head.size)
@@ -253,8 +253,8 @@ impl SignedLogNode {
         let settings = context.settings();
         let (Some(head), None) = (self.head, self.proof) else { return };
         let is_open = self.witness_confirmed_log_size(settings.witness_majority_size()) < self.history.size();
-        if context.me() == settings.shop_id() && is_open && !settings.potholes.nobody_compares {
-            context.broadcast(settings.witness_ids(), &Message::Same(head));
+        if context.me() == settings.shop_id() && is_open && !settings.potholes.no_witnesses {
+            context.broadcast(settings.witness_ids(), &Message::Compare(head));
         }
     }
 
@@ -262,11 +262,11 @@ impl SignedLogNode {
     /// that spends the coin. The shop delivers the goods if that entry pays the shop, and otherwise declines.
     ///
     /// If the shop has proof that the operator has signed conflicting logs, it declines all these orders at once. With the
-    /// `nobody_compares` pothole (injected bug), it does not wait for the witnesses.
+    /// `no_witnesses` pothole (injected bug), it does not wait for the witnesses.
     fn try_settle_orders_paid_with(&mut self, coins: &[Coin], context: &mut Context<'_>) {
         use OrderOutcome::{Delivered, NotPaid, SplitViewDetected};
         let (me, settings) = (context.me(), context.settings());
-        let trusting = settings.potholes.nobody_compares;
+        let trusting = settings.potholes.no_witnesses;
         let majority = settings.witness_majority_size();
         let upto = if trusting { self.history.size() } else { self.witness_confirmed_log_size(majority) };
         let settled = |coin: &Coin| {

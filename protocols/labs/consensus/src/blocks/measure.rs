@@ -8,12 +8,12 @@ sim::measures! {
     |trace, end|
     let answers = ResponseStats::from_ok_or_failed_operations(trace, end);
     let miners = block_miners_in_shop_chain(trace);
-    let mined = count_facts!(trace, Fact::Finds { .. });
+    let mined = count_facts!(trace, Fact::Mines { .. });
     let mined_by_n1 = miners.iter().filter(|miner| **miner == ActorId::node(1)).count();
-    let double_spends = count_facts!(trace, Fact::Robs { .. });
+    let double_spends = count_facts!(trace, Fact::DoubleSpends { .. });
 
     /// Orders completed per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// The median time to complete an order.
     latency_p50 in "ms" = answers.latency_percentile_ms(50);
     /// The number of blocks mined.
@@ -21,11 +21,11 @@ sim::measures! {
     /// The share of mined blocks that are not in the shop's chain at the end of the run.
     stale in "%" = percent((mined - miners.len() as f64).max(0.0), mined);
     /// The largest number of blocks that a node abandoned in one reorganisation.
-    deepest in "blocks" = sample_facts!(trace, Fact::Drops { count, .. } => *count as f64).max_or_zero();
+    deepest_reorg in "blocks" = sample_facts!(trace, Fact::Reorganises { count, .. } => *count as f64).max_or_zero();
     /// The share of blocks in the shop's chain that n1 mined.
-    first_has in "%" = percent(mined_by_n1 as f64, miners.len() as f64);
+    n1_block_share in "%" = percent(mined_by_n1 as f64, miners.len() as f64);
     /// The share of finished double-spend attempts that succeeded.
-    stolen in "%" = percent(double_spends, double_spends + count_facts!(trace, Fact::GivesUp { .. }));
+    double_spend_rate in "%" = percent(double_spends, double_spends + count_facts!(trace, Fact::GivesUp { .. }));
 }
 
 /// The miner of each block in the shop's chain at the end of the run.
@@ -36,7 +36,7 @@ fn block_miners_in_shop_chain(trace: &Trace) -> Vec<ActorId> {
     for (.., fact) in trace.facts_of_type().filter(|(_, node, _)| Some(*node) == shop) {
         match fact {
             Fact::Adds { miner, .. } => miners.push(*miner),
-            Fact::Drops { height, .. } => miners.truncate(height.saturating_sub(1) as usize),
+            Fact::Reorganises { height, .. } => miners.truncate(height.saturating_sub(1) as usize),
             // After a restart, the shop has only the blocks that were on its disk.
             Fact::Starts { size, .. } => miners.truncate(*size as usize),
             _ => {}
@@ -54,6 +54,6 @@ sim::plots! {
     /// Orders delivered per second, and orders that were declined or abandoned.
     "answers": "Orders" in "1/s" {
         "delivered" => PlottedQuantity::SuccessRate,
-        "declined or given up" => PlottedQuantity::FailureRate,
+        "declined or abandoned" => PlottedQuantity::FailureRate,
     }
 }

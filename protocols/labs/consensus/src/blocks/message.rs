@@ -18,18 +18,6 @@ pub enum OrderOutcome {
     SplitViewDetected,
 }
 
-impl OrderOutcome {
-    /// The outcome's text as recorded in traces. It must never change, because trace hashes and lesson goals depend on
-    /// it.
-    pub(super) fn trace_text(self) -> &'static str {
-        match self {
-            OrderOutcome::Delivered => "delivered",
-            OrderOutcome::NotPaid => "not paid",
-            OrderOutcome::SplitViewDetected => "the log lies",
-        }
-    }
-}
-
 #[derive(Clone, Debug, Serialize, sim::Message)]
 #[bytes(64)]
 pub enum Message {
@@ -49,11 +37,10 @@ pub enum Message {
     Payment(Payment),
 
     /// Consecutive blocks, lowest first.
-    #[named("block")]
     #[says("{}", describe_block_heights(it))]
     #[detail("{}", describe_blocks(it))]
     #[bytes(200 * u32::try_from(it.len()).unwrap_or(u32::MAX / 200))]
-    Blocks(Arc<[Arc<Block>]>),
+    Block(Arc<[Arc<Block>]>),
     /// Announces the sender's newest published block, `tip`, and the `total` work of its chain, so that a peer that is
     /// behind can catch up.
     #[says("height {}", tip.height)]
@@ -62,25 +49,24 @@ pub enum Message {
     Tip { tip: BlockId, total: u64 },
     /// Requests the blocks that the sender lacks. `known` lists a sample of the sender's chain, newest first. The receiver finds
     /// the newest of those blocks in its own chain, and replies with the published blocks that follow it.
-    #[named("which-blocks")]
     #[says("getblocks {}", known.first().map_or(0, |last| last.height))]
     #[detail(
         "request for the blocks after block {}, or after the last block that both chains share",
         known.first().map_or(0, |last| last.height)
     )]
     #[asks]
-    WhichBlocks { known: Arc<[BlockId]> },
+    GetBlocks { known: Arc<[BlockId]> },
     /// An attacker connects to a miner under `names` fake (Sybil) identities, to push honest peers out of its peer
     /// table.
     #[says("{names} Sybil peers")]
     #[detail("connection requests from {names} identities that all belong to one attacker")]
-    Call { names: u8 },
+    Connect { names: u8 },
 
     /// A witness or the shop, which has `size` log entries, asks the operator for any newer ones.
     #[says("get entries after {size}")]
     #[detail("request for any log entries after entry {size}")]
     #[routine]
-    News { size: u64 },
+    Poll { size: u64 },
     /// The operator sends a witness or the shop the log entries from index `first` (from 0) on. `head` signs the whole log up to
     /// the last of these entries.
     #[says("tree head {}", head.size)]
@@ -90,7 +76,7 @@ pub enum Message {
     #[says("compare {}", it.size)]
     #[detail("asks a witness whether its log matches this signed tree head, up to entry {}", it.size)]
     #[asks]
-    Same(SignedTreeHead),
+    Compare(SignedTreeHead),
     #[says("match")]
     #[detail("the witness's log matches up to entry {}", head.size)]
     Agree { head: SignedTreeHead },
@@ -100,14 +86,13 @@ pub enum Message {
         "proof of a split view: the signed tree heads for sizes {} and {} contradict each other",
         heads[0].size, heads[1].size
     )]
-    Differ { heads: [SignedTreeHead; 2] },
+    Conflict { heads: [SignedTreeHead; 2] },
 
     /// From the shop's wallet to a miner: payments that a reorganisation removed from the chain.
     #[says("rebroadcast {}", it.len())]
     #[detail("rebroadcast of {} after a reorganisation", describe_payments(it))]
     #[asks]
-    #[named("rebroadcast")]
-    RebroadcastPayments(Arc<[Payment]>),
+    Rebroadcast(Arc<[Payment]>),
 }
 
 fn describe_block_heights(blocks: &[Arc<Block>]) -> String {

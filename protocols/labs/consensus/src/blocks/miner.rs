@@ -17,7 +17,7 @@ pub(super) const MAX_PAYMENTS_PER_BLOCK: usize = 8;
 /// The longest that the mining timer may be overdue and still yield a block. A longer delay means that the node was
 /// paused, and a paused node does not mine.
 const PAUSE_DETECTION_THRESHOLD: Span = Span::millis(20);
-/// The capacity of a miner's peer table. The table is used only with the `neighbours_who_call` pothole (injected bug), which
+/// The capacity of a miner's peer table. The table is used only with the `unfiltered_peers` pothole (injected bug), which
 /// makes a miner ignore blocks from peers that are not in it. An attacker with this many identities can displace all honest
 /// peers.
 pub const PEER_TABLE_SLOTS: u8 = 8;
@@ -42,7 +42,7 @@ pub struct Miner {
     /// The node number (3 for n3) of the peer to which this node last announced its newest block. Peers take turns.
     last_tip_sent_to_node: u16,
     /// The peers that have most recently connected to this miner, newest first. The table is used only with the
-    /// `neighbours_who_call` pothole, which makes a miner ignore blocks from all other peers. An attacker can then isolate the
+    /// `unfiltered_peers` pothole, which makes a miner ignore blocks from all other peers. An attacker can then isolate the
     /// miner by filling every slot.
     peer_table: Vec<ActorId>,
     pub(super) unsynced_writes: UnsyncedWrites,
@@ -59,7 +59,7 @@ impl Miner {
         let is_shop = context.me() == context.settings().shop_id();
         let role = if is_shop { fact::SHOP_ROLE } else { fact::MINER_ROLE };
         context.report_fact(Fact::Starts { role, size: chain.height() });
-        context.set_timer(Timer::SyncWithPeers, context.settings().status);
+        context.set_timer(Timer::Status, context.settings().status_interval);
         let wallet = durable.payments_for_delivered_goods.iter();
         let lost = wallet.filter(|payment| chain.spend_height_and_payee(&payment.coin).is_none());
         let shop_payments_to_resend = lost.map(|payment| (payment.coin, payment.clone())).collect();
@@ -83,8 +83,8 @@ impl Miner {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         self.publish_withheld_blocks_if_honest(context);
         match event {
-            Event::Timer(Timer::MiningFinished) => self.mine_block(context),
-            Event::Timer(Timer::SyncWithPeers) => self.announce_tip_to_next_peer(context),
+            Event::Timer(Timer::Block) => self.mine_block(context),
+            Event::Timer(Timer::Status) => self.announce_tip_to_next_peer(context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(_) | Event::LabCommand { .. } | Event::DiskFailed { .. } => {}
@@ -92,7 +92,7 @@ impl Miner {
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
-        use Message::{Blocks, Call, Order, Payment, RebroadcastPayments, Reply, Tip, WhichBlocks};
+        use Message::{Block, Connect, GetBlocks, Order, Payment, Rebroadcast, Reply, Tip};
         match message {
             Order { number, payment } => {
                 let is_new = self.shop.try_open_order(from, number, &payment, self.unsynced_writes, context);
@@ -104,18 +104,18 @@ impl Miner {
                 }
             }
             Payment(payment) => self.add_to_mempool(payment),
-            RebroadcastPayments(payments) => payments.iter().for_each(|it| self.add_to_mempool(it.clone())),
+            Rebroadcast(payments) => payments.iter().for_each(|it| self.add_to_mempool(it.clone())),
             Reply { number, answer: OrderOutcome::Delivered } => self.on_goods_received(number, context),
-            Call { names } => _ = self.admit_peer(from, names, context),
+            Connect { names } => _ = self.admit_peer(from, names, context),
             Tip { tip, total } if self.admit_peer(from, 1, context) => self.on_tip(from, tip, total, context),
-            WhichBlocks { known } if self.admit_peer(from, 0, context) => {
+            GetBlocks { known } if self.admit_peer(from, 0, context) => {
                 let blocks = self.chain.blocks_after_locator(&known, self.published_chain_height());
                 if !blocks.is_empty() {
-                    context.send(from, Blocks(blocks));
+                    context.send(from, Block(blocks));
                 }
             }
-            Blocks(blocks) if self.admit_peer(from, 0, context) => self.on_blocks(from, &blocks, context),
-            Blocks(_) => context.rule("peers", || {
+            Block(blocks) if self.admit_peer(from, 0, context) => self.on_blocks(from, &blocks, context),
+            Block(_) => context.rule("peers", || {
                 format!("ignores new blocks from {from}, because {from} is not in its peer table")
             }),
             _ => {}
@@ -136,12 +136,12 @@ impl Miner {
         let span = -libm::log(context.new_rng().random_fraction()) * mean * 10_000.0 / share as f64;
         let span = Span(span as u64).max(Span::micros(1));
         self.mining_timer_due_at = Time(context.monotonic_time().0.saturating_add(span.0));
-        context.set_timer(Timer::MiningFinished, span);
+        context.set_timer(Timer::Block, span);
     }
 
     fn mine_block(&mut self, context: &mut Context<'_>) {
         if context.monotonic_time().since(self.mining_timer_due_at) > PAUSE_DETECTION_THRESHOLD {
-            context.report_fact(Fact::MiningChanceLostToPause);
+            context.report_fact(Fact::MissedBlock);
             return self.arm_mining_timer(context);
         }
         let strategy = MiningStrategy::active_on_this_node(context);
@@ -164,7 +164,7 @@ impl Miner {
                 "mines block {height} with {payments}{difficulty}, which brings its chain's work to {total}"
             )
         });
-        context.report_fact(Fact::Finds { height: id.height });
+        context.report_fact(Fact::Mines { height: id.height });
         self.chain.insert(Arc::new(block));
         self.switch_to_tip(id, context);
         self.publish_or_withhold_block(strategy, context);
@@ -173,19 +173,19 @@ impl Miner {
     /// Sends every other node the main-chain blocks from height `above_height + 1` to height `max_height`, inclusive.
     pub(super) fn broadcast_blocks(&self, above_height: u64, max_height: u64, context: &mut Context<'_>) {
         let blocks = self.chain.blocks_between(above_height, max_height).cloned().collect();
-        send_to_peers(&Message::Blocks(blocks), context);
+        send_to_peers(&Message::Block(blocks), context);
     }
 
     // --- other nodes ---
 
     /// Returns whether to accept a message from `from`, and updates the peer table. The shop accepts every message, and so does a
-    /// miner unless the `neighbours_who_call` pothole (injected bug) is on.
+    /// miner unless the `unfiltered_peers` pothole (injected bug) is on.
     ///
     /// With that pothole, the sender must already have been in the table before this call. A sender that is new, or that requests
     /// several slots, gets `slots_requested` slots. If the table is full, that evicts the oldest peers.
     fn admit_peer(&mut self, from: ActorId, slots_requested: u8, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
-        if !settings.potholes.neighbours_who_call || context.me() == settings.shop_id() {
+        if !settings.potholes.unfiltered_peers || context.me() == settings.shop_id() {
             return true;
         }
         let known = self.peer_table.contains(&from);
@@ -207,7 +207,7 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
     /// Tells the next peer, in round-robin order, about this node's newest published block. The shop also resends to
     /// that peer the payments that dropped out of its chain after it had delivered the goods.
     fn announce_tip_to_next_peer(&mut self, context: &mut Context<'_>) {
-        context.set_timer(Timer::SyncWithPeers, context.settings().status);
+        context.set_timer(Timer::Status, context.settings().status_interval);
         let nodes = context.settings().nodes + 1;
         let next = next_node(ActorId::node(self.last_tip_sent_to_node), nodes);
         let peer = if next == context.me() { next_node(next, nodes) } else { next };
@@ -226,7 +226,7 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
                 let payments = pluralize(orphaned.len() as u64, "unconfirmed payment");
                 format!("resends {payments} to {to}")
             });
-            context.send(to, Message::RebroadcastPayments(orphaned.values().cloned().collect()));
+            context.send(to, Message::Rebroadcast(orphaned.values().cloned().collect()));
         }
     }
 
@@ -255,7 +255,7 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
 
     fn request_blocks(&self, peer: ActorId, context: &mut Context<'_>) {
         let known = self.chain.block_locator(self.published_chain_height());
-        context.send(peer, Message::WhichBlocks { known });
+        context.send(peer, Message::GetBlocks { known });
     }
 
     /// Validates received blocks, adds them to the block tree, and applies the fork-choice rule.
@@ -364,7 +364,7 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
             for payment in missing.iter().filter(was_sale) {
                 self.shop_payments_to_resend.insert(payment.coin, payment.clone());
             }
-            let forgets = context.settings().potholes.forget_undone;
+            let forgets = context.settings().potholes.forget_reorged_payments;
             context.rule("reorganise", || {
                 let (blocks, lost) = (pluralize(count, "block"), pluralize(missing.len() as u64, "payment"));
                 let orphans = format!("orphans {blocks} above height {}", change.from);
@@ -384,7 +384,7 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
                 context.report_fact(Fact::Returns { text: Arc::clone(&payment.text) });
                 self.pool.insert(payment.coin, payment);
             }
-            context.report_fact(Fact::Drops { count, height: change.from + 1, had, has, payments });
+            context.report_fact(Fact::Reorganises { count, height: change.from + 1, had, has, payments });
         }
         for block in change.added.iter() {
             let Block { id, miner, total, .. } = **block;
@@ -407,7 +407,7 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
     /// confirmations (Nakamoto 2008, section 11). The shop delivers the goods if that block pays the shop. It declines if the
     /// buyer has spent the coin elsewhere.
     fn answer_confirmed_orders(&mut self, coins: &[Coin], context: &mut Context<'_>) {
-        let (me, depth, height) = (context.me(), context.settings().depth, self.chain.height());
+        let (me, depth, height) = (context.me(), context.settings().confirmations, self.chain.height());
         let deep = |coin: &Coin| {
             let (block_height, to) = self.chain.spend_height_and_payee(coin)?;
             (height + 1 >= block_height + depth).then_some((*coin, block_height, to))
@@ -428,10 +428,10 @@ format!("{gives} and evicts {}, without noticing that all these identities belon
     }
 }
 
-/// Whether this miner allows only one payment per block. With the `uneven_rules` pothole, every third miner does.
+/// Whether this miner allows only one payment per block. With the `inconsistent_rules` pothole, every third miner does.
 fn miner_has_one_payment_limit(context: &Context<'_>) -> bool {
     let (me, settings) = (context.me(), context.settings());
-    settings.potholes.uneven_rules && me != settings.shop_id() && me.number().is_multiple_of(3)
+    settings.potholes.inconsistent_rules && me != settings.shop_id() && me.number().is_multiple_of(3)
 }
 
 /// Sends a message to every other node.

@@ -116,19 +116,14 @@ pub enum DiskRecord {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// Fires when a miner has mined its next block.
-    #[named("block")]
-    MiningFinished,
+    Block,
     /// Fires periodically. With a blockchain, the node announces its chain tip to one peer. With a signed log, every node but the
     /// operator asks the operator for new entries.
-    #[named("status")]
-    SyncWithPeers,
+    Status,
     /// Fires when a buyer's pause between orders ends.
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(
@@ -171,8 +166,8 @@ impl Protocol for LedgerProtocol {
             return Actor::Client(Box::new(Client::start(Buyer::default(), context)));
         }
         match context.settings().ledger {
-            LedgerKind::Blockchain => Actor::Miner(Box::new(Miner::start(durable, context))),
-            LedgerKind::SignedLog => Actor::Reader(Box::new(SignedLogNode::start(durable, context))),
+            LedgerKind::Chain => Actor::Miner(Box::new(Miner::start(durable, context))),
+            LedgerKind::Log => Actor::Reader(Box::new(SignedLogNode::start(durable, context))),
         }
     }
 }

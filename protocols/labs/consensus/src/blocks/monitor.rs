@@ -105,8 +105,8 @@ impl sim::Monitor<LedgerProtocol> for Monitor {
             (Reported(Fact::Reads { .. }), Some(Actor::Reader(reader))) => {
                 self.check_new_log_entries(id, reader.history.entries(), report);
             }
-            (Reported(Fact::Retried { .. }), _) => report.goal_reached(SometimesClientRetry),
-            (Reported(Fact::GaveUp { .. }), _) => report.goal_reached(SometimesClientGivesUp),
+            (Reported(Fact::Retried { .. }), _) => report.goal_reached(ClientRetries),
+            (Reported(Fact::GaveUp { .. }), _) => report.goal_reached(ClientGivesUp),
             (Reported(fact), _) => self.on_signed_log_fact(fact, report),
             _ => {}
         }
@@ -142,7 +142,7 @@ impl Monitor {
         self.check_chain_convergence(at, report);
         let (chain, propagation_time) = (&miner.chain, self.settings.max_propagation_time());
         match fact {
-            Fact::Finds { height } => self.orphaned_payments.on_block_mined(*height, at, propagation_time),
+            Fact::Mines { height } => self.orphaned_payments.on_block_mined(*height, at, propagation_time),
             Fact::Adds { height, total, .. } => {
                 let max_work = self.total_work_by_node.values().max().copied();
                 self.total_work_by_node.insert(id, *total);
@@ -154,13 +154,13 @@ impl Monitor {
                     self.check_orphaned_payments_return(*height, miner, report);
                 }
             }
-            Fact::Drops { count, height, had, has, payments } => {
-                report.goal_reached(SometimesAbandonedBlock);
+            Fact::Reorganises { count, height, had, has, payments } => {
+                report.goal_reached(ReorganisationAbandonsBlock);
                 let coins = payments.iter().map(|payment| &payment.coin);
                 let delivered = coins.filter(|coin| miner.shop.delivered.contains(coin));
                 self.orphaned_payments.track_orphaned_payments(delivered, chain, at);
-                report.goal_reached_if(*count >= 6, SometimesSixBlockReorg);
-                report.violation_if(has < had, ChainWorkNeverDecreases, || {
+                report.goal_reached_if(*count >= 6, DeepReorganisation);
+                report.violation_if(has < had, MostWork, || {
                     let blocks = pluralize(*count, "block");
                     format!(
                         "{id} abandoned {blocks} for a branch with less total work ({has} instead of {had})"
@@ -174,16 +174,16 @@ impl Monitor {
                     let sentence = format!(
                         "{id} abandoned the block in which {lost}, and did not return that payment to its mempool"
                     );
-                    report.violation(PaymentsSurviveReorg, sentence);
+                    report.violation(PaymentsSurvive, sentence);
                     report.concerns(&(id, lost));
                 }
             }
-            Fact::Returns { .. } => report.goal_reached(SometimesReturnToMempool),
-            Fact::MiningChanceLostToPause => report.goal_reached(SometimesPauseFaultPreventsMining),
+            Fact::Returns { .. } => report.goal_reached(PaymentReturnsToMempool),
+            Fact::MissedBlock => report.goal_reached(PausedMiner),
             Fact::Delivers { payment, at, .. } => {
                 Arc::make_mut(&mut self.sales_by_coin).insert(payment.coin, (payment.clone(), *at));
                 let is_unpaid = chain.spend_height_and_payee(&payment.coin).is_none_or(|(_, to)| to != id);
-                report.violation_if(is_unpaid, DeliveredGoodsArePaid, || {
+                report.violation_if(is_unpaid, PaymentFinality, || {
                     let item = &payment.text;
                     format!("the shop, {id}, delivered {item}, but its chain does not contain the payment")
                 });
@@ -212,7 +212,7 @@ impl Monitor {
             "the shop, {shop}, delivered goods to {buyer}, but block {height} double-spends the coin that paid \
              for them, sending it {recipient}"
         );
-        report.violation(DeliveredGoodsArePaid, sentence);
+        report.violation(PaymentFinality, sentence);
         report.concerns(&(self.sale_paid_with(taken.coin), taken, block.id, block.miner));
     }
 
@@ -220,7 +220,7 @@ impl Monitor {
     /// reorganisation removed it after the shop had delivered the goods, and every miner has since had time to receive it again.
     fn check_orphaned_payments_return(&mut self, height: u64, miner: &Miner, report: &mut MonitorReport) {
         // A miner with the old rules considers its block full after one payment.
-        let capacity = if self.settings.potholes.uneven_rules { 1 } else { MAX_PAYMENTS_PER_BLOCK };
+        let capacity = if self.settings.potholes.inconsistent_rules { 1 } else { MAX_PAYMENTS_PER_BLOCK };
         let overdue = self.orphaned_payments.coin_of_overdue_payment(&miner.chain, height, capacity);
         let Some(coin) = overdue else { return };
         let (shop, buyer) = (self.settings.shop_id(), coin.owner);
@@ -228,7 +228,7 @@ impl Monitor {
             "the shop, {shop}, delivered goods to {buyer}, but the payment dropped out of the chain \
              and is still missing at block {height}"
         );
-        report.violation(DeliveredGoodsArePaid, sentence);
+        report.violation(PaymentFinality, sentence);
         report.concerns(&(shop, coin, self.sale_paid_with(coin), Position::Block { height }));
     }
 
@@ -245,7 +245,7 @@ impl Monitor {
                     let sentence = format!(
                         "an honest operator signed two conflicting logs: entry {number} is “{one}” in one and “{other}” in the other"
                     );
-                    report.violation(OperatorNeverEquivocates, sentence);
+                    report.violation(LogConsistency, sentence);
                     let other_reader =
                         self.entries_by_node.iter().find(|(_, it)| it.get(index) == Some(first));
                     let readers = (id, other_reader.map(|(reader, _)| *reader));
@@ -274,7 +274,7 @@ impl Monitor {
             Fact::Catches { size } if !self.log_forked_on_purpose => {
                 let sentence =
                     format!("an honest operator signed two logs that differ at or before entry {size}");
-                report.violation(OperatorNeverEquivocates, sentence);
+                report.violation(LogConsistency, sentence);
                 report.concerns(&(LOG_OPERATOR, Position::LogEntry { size: *size }));
             }
             _ => {}
@@ -297,7 +297,7 @@ impl Monitor {
                 "the shop, {shop}, delivered the order because its log says that {sold}, but according to \
                  {witnesses}, {instead}"
             );
-            report.violation(DeliveredGoodsArePaid, sentence);
+            report.violation(PaymentFinality, sentence);
             let entry_at = |id: &ActorId| self.entries_by_node.get(id).and_then(|log| log.get(log_index));
             let witness = self.settings.witness_ids().find(|id| entry_at(id) == Some(*other));
             report.concerns(&(sold, other, witness, Position::LogEntry { size: log_index + 1 }));
@@ -318,7 +318,7 @@ impl Monitor {
                 let sentence = format!(
                     "{id}'s chain still has a total work of {work}, long after a chain with {total} was mined"
                 );
-                report.violation(ChainsConverge, sentence);
+                report.violation(Convergent, sentence);
                 report.concerns(&(id, Position::Tip { total: *work }, Position::Tip { total }));
             }
         }
@@ -352,14 +352,14 @@ mod tests {
     fn catching_an_honest_operator_breaks_one_log() {
         let (n1, n2) = (ActorId::node(1), ActorId::node(2));
         let caught = (n2, Fact::Catches { size: 3 });
-        assert_eq!(violations_after(std::slice::from_ref(&caught)), ["one-log"]);
+        assert_eq!(violations_after(std::slice::from_ref(&caught)), ["log-consistency"]);
         assert!(violations_after(&[(n1, Fact::Splits { text: "tea".into() }), caught]).is_empty());
     }
 
     #[test]
     fn readers_that_never_compare_must_still_see_one_log() {
         let parameters = Parameters::defaults(Settings::PARAMETERS);
-        for (coin, broken) in [(1, vec![]), (2, vec!["one-log"])] {
+        for (coin, broken) in [(1, vec![]), (2, vec!["log-consistency"])] {
             let mut monitor = Monitor::new(&Settings::of(&parameters), &parameters);
             let mut report = MonitorReport::default();
             for (reader, coin) in [(2, 1), (3, coin)] {

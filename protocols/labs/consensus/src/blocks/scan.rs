@@ -13,7 +13,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, LedgerProtocol>) -> Vec<(Inv
             "the shop, {shop}, delivered goods, but block {height} double-spends the coin that paid \
              for them, sending it to {to}"
         );
-        Some((Invariant::DeliveredGoodsArePaid, sentence))
+        Some((Invariant::PaymentFinality, sentence))
     };
     miner.shop.delivered.iter().filter_map(check).collect()
 }

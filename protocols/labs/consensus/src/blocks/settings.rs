@@ -11,11 +11,9 @@ pub const LOG_OPERATOR: ActorId = ActorId::node(1);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum LedgerKind {
     /// A proof-of-work blockchain that every miner may extend.
-    #[named("chain")]
-    Blockchain,
+    Chain,
     /// An append-only log that one operator signs and witnesses check.
-    #[named("log")]
-    SignedLog,
+    Log,
 }
 
 /// The settings of a run.
@@ -33,7 +31,7 @@ pub struct Settings {
     pub clients: u16,
     /// n1's share of the total hash rate. The other miners split the rest equally.
     #[count(17, 1..=90, "%")]
-    pub power: u64,
+    pub hash_rate: u64,
     /// The average time between blocks.
     #[span(250ms, 50ms..=600s)]
     pub block_time: Span,
@@ -41,7 +39,7 @@ pub struct Settings {
     /// first.
     #[count(6, 1..=100, "blocks")]
     #[live]
-    pub depth: u64,
+    pub confirmations: u64,
     /// Mining gets harder when blocks arrive too quickly, and easier when they arrive too slowly.
     #[switch(off)]
     pub retarget: bool,
@@ -51,7 +49,7 @@ pub struct Settings {
     pub rebroadcast: bool,
     /// How often a node announces its chain tip to a peer, or polls the log for new entries.
     #[span(200ms, 10ms..=60s)]
-    pub status: Span,
+    pub status_interval: Span,
     #[common(4ms)]
     pub latency_min: Span,
     #[common(12ms)]
@@ -61,15 +59,15 @@ pub struct Settings {
     #[common]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common(500ms)]
-    pub think: Span,
+    pub think_time: Span,
     #[common(1s)]
     pub timeout: Span,
     #[common(6s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -78,33 +76,33 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// Nodes follow the chain with the most blocks instead of the most work, so easy blocks count as much as hard ones.
-    #[breaks("Longest chain instead of most work", ChainWorkNeverDecreases, ChainsConverge)]
+    #[breaks("Longest chain instead of most work", MostWork, Convergent)]
     pub count_blocks: bool,
     /// When a node abandons a block, it discards the block's payments instead of returning them to its mempool.
-    #[breaks("Payments lost in a reorganisation", PaymentsSurviveReorg, DeliveredGoodsArePaid)]
-    pub forget_undone: bool,
+    #[breaks("Payments lost in a reorganisation", PaymentsSurvive, PaymentFinality)]
+    pub forget_reorged_payments: bool,
     /// Every third miner rejects blocks with more than one payment, although the other miners accept them.
-    #[breaks("Inconsistent validation rules", ChainsConverge)]
-    pub uneven_rules: bool,
+    #[breaks("Inconsistent validation rules", Convergent)]
+    pub inconsistent_rules: bool,
     /// The shop delivers as soon as the payment appears in a block.
-    #[breaks("Deliver after one confirmation", DeliveredGoodsArePaid)]
+    #[breaks("Deliver after one confirmation", PaymentFinality)]
     pub deliver_too_soon: bool,
     /// A miner keeps only the last eight peers that connected to it, so an attacker with eight identities can eclipse it.
-    #[breaks("Peer table open to an eclipse attack", DeliveredGoodsArePaid, ChainsConverge)]
-    pub neighbours_who_call: bool,
+    #[breaks("Peer table open to an eclipse attack", PaymentFinality, Convergent)]
+    pub unfiltered_peers: bool,
     /// The log's operator signs entries before they are durable on its disk.
-    #[breaks("Sign before fsync", OperatorNeverEquivocates)]
-    pub sign_too_soon: bool,
+    #[breaks("Sign before fsync", LogConsistency)]
+    pub sign_before_fsync: bool,
     /// The shop trusts the operator's signature and does not compare its log with any witness.
-    #[breaks("Log not checked with witnesses", DeliveredGoodsArePaid)]
-    pub nobody_compares: bool,
+    #[breaks("Log not checked with witnesses", PaymentFinality)]
+    pub no_witnesses: bool,
 }
 
 impl Potholes {
     /// Returns whether an enabled bug does harm only when a miner tries to spend a coin twice. If so, the run must allow such an
     /// attacker.
     fn only_show_under_attack(self) -> bool {
-        self.deliver_too_soon || self.neighbours_who_call
+        self.deliver_too_soon || self.unfiltered_peers
     }
 }
 
@@ -114,15 +112,16 @@ impl Settings {
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
         let potholes = settings.potholes;
-        let affects_mining = potholes.count_blocks || potholes.forget_undone || potholes.uneven_rules;
-        if potholes.sign_too_soon || potholes.nobody_compares {
-            settings.ledger = LedgerKind::SignedLog;
+        let affects_mining =
+            potholes.count_blocks || potholes.forget_reorged_payments || potholes.inconsistent_rules;
+        if potholes.sign_before_fsync || potholes.no_witnesses {
+            settings.ledger = LedgerKind::Log;
         } else if potholes.only_show_under_attack() || affects_mining {
-            settings.ledger = LedgerKind::Blockchain;
+            settings.ledger = LedgerKind::Chain;
         }
         settings.retarget |= potholes.count_blocks;
         if potholes.deliver_too_soon {
-            settings.depth = 1;
+            settings.confirmations = 1;
         }
         settings
     }
@@ -148,7 +147,7 @@ impl Settings {
 
     /// A node's share of the hash rate, in ten-thousandths. The shop's share is 0.
     pub fn hash_rate_basis_points(&self, node: ActorId) -> u64 {
-        let first = self.power * 100;
+        let first = self.hash_rate * 100;
         match node {
             LOG_OPERATOR => first,
             _ if node == self.shop_id() => 0,
@@ -162,11 +161,11 @@ impl Settings {
     }
 
     pub(super) fn load_relations(&self) -> [Relation; 2] {
-        let burst = self.work * (16 * u64::from(self.nodes + self.clients + 1));
+        let burst = self.processing_time * (16 * u64::from(self.nodes + self.clients + 1));
         [
             Relation::at_least(
                 "status_interval",
-                self.status,
+                self.status_interval,
                 "the time to process a burst of messages",
                 burst,
             ),
@@ -182,7 +181,7 @@ impl Settings {
     /// An upper bound on the time for a block to reach every node. It holds even if the broadcast is lost, because each node
     /// announces its tip to every peer in turn.
     pub fn max_propagation_time(&self) -> Span {
-        self.status * (2 * u64::from(self.nodes + 3)) + self.latency_max * 8 + Span::millis(50)
+        self.status_interval * (2 * u64::from(self.nodes + 3)) + self.latency_max * 8 + Span::millis(50)
     }
 
     /// Returns a generous upper bound on the time to mine `block_count` blocks. Mining is random, so about one run in
@@ -193,10 +192,11 @@ impl Settings {
 
     /// An upper bound on the time for a client to get a response after all faults have healed.
     pub fn recovery_time_bound(&self) -> Span {
-        let asked = self.timeout * 2 + self.think * 2 + self.max_propagation_time() * 2 + self.sync_max * 8;
+        let asked =
+            self.timeout * 2 + self.think_time * 2 + self.max_propagation_time() * 2 + self.sync_max * 8;
         match self.ledger {
-            LedgerKind::Blockchain => asked + self.max_time_to_mine(self.depth + 1),
-            LedgerKind::SignedLog => asked + self.latency_max * 12,
+            LedgerKind::Chain => asked + self.max_time_to_mine(self.confirmations + 1),
+            LedgerKind::Log => asked + self.latency_max * 12,
         }
     }
 
@@ -204,28 +204,28 @@ impl Settings {
     /// before an order can complete. A blockchain also needs a fixed difficulty, and blocks that propagate much faster than they
     /// are mined.
     pub fn timing_assumptions_hold(&self) -> bool {
-        !(self.ledger == LedgerKind::Blockchain && self.retarget)
+        !(self.ledger == LedgerKind::Chain && self.retarget)
             && self.progress_relations().iter().all(Relation::holds)
     }
 
     pub(super) fn progress_relations(&self) -> Vec<Relation> {
-        let hop_time = self.latency_max + self.work * 4;
+        let hop_time = self.latency_max + self.processing_time * 4;
         let mut relations = self.load_relations().to_vec();
         let takes = match self.ledger {
-            LedgerKind::Blockchain => {
+            LedgerKind::Chain => {
                 relations.push(Relation::at_least(
                     "block_time",
                     self.block_time,
                     "16 message delays",
                     hop_time * 16,
                 ));
-                self.block_time * (2 * self.depth + 8)
+                self.block_time * (2 * self.confirmations + 8)
             }
-            LedgerKind::SignedLog => self.status + self.sync_max * 4,
+            LedgerKind::Log => self.status_interval + self.sync_max * 4,
         };
         relations.push(Relation::at_least(
             "client_deadline",
-            self.give_up,
+            self.client_deadline,
             "the time to confirm a payment",
             takes + hop_time * 8,
         ));
@@ -236,7 +236,7 @@ impl Settings {
     /// tenth of the hash rate. The risk is then below one in a million.
     pub fn shop_resists_double_spending(&self) -> bool {
         let max_share = self.node_ids().map(|node| self.hash_rate_basis_points(node)).max();
-        self.depth >= 12 && max_share <= Some(1_000) && self.timing_assumptions_hold()
+        self.confirmations >= 12 && max_share <= Some(1_000) && self.timing_assumptions_hold()
     }
 
     /// Returns whether random fault injection may make a node Byzantine. This is always allowed if the ledger is a signed log.
@@ -244,6 +244,6 @@ impl Settings {
     /// that very unlikely, or if an enabled pothole (injected bug) needs one.
     pub fn allows_byzantine_nodes(&self) -> bool {
         let allows_thief = self.potholes.only_show_under_attack() || self.shop_resists_double_spending();
-        self.ledger == LedgerKind::SignedLog || allows_thief
+        self.ledger == LedgerKind::Log || allows_thief
     }
 }

@@ -79,8 +79,8 @@ impl Shop {
             Arc::make_mut(&mut self.delivered).insert(coin);
             push_bounded(&mut self.sold, payment.clone(), MAX_REMEMBERED_RECENT_SALES);
             let write = match context.settings().ledger {
-                LedgerKind::Blockchain => DiskRecord::SaleRecorded(payment.clone()),
-                LedgerKind::SignedLog => DiskRecord::Delivered(coin),
+                LedgerKind::Chain => DiskRecord::SaleRecorded(payment.clone()),
+                LedgerKind::Log => DiskRecord::Delivered(coin),
             };
             unsynced.write_and_sync(write, context);
             context.report_fact(Fact::Delivers { text, to: by, at: ledger_position, payment });

@@ -16,10 +16,10 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (shop, buyers, all) =
         ([settings.shop_id()], client_ids(settings.clients), node_ids(1, settings.nodes + 1));
     let cast = match settings.ledger {
-        LedgerKind::Blockchain => {
+        LedgerKind::Chain => {
             Roster::default().with_kind("miner", ActorIcon::Miner, &all).with_connections(&all, &all)
         }
-        LedgerKind::SignedLog => Roster::default()
+        LedgerKind::Log => Roster::default()
             .with_kind("witness", ActorIcon::Observer, &all)
             .with_kind("log operator", ActorIcon::Log, &[LOG_OPERATOR])
             .with_connections(&[LOG_OPERATOR, settings.shop_id()], &all),
@@ -55,9 +55,9 @@ fn fill_miner_view(miner: &Miner, view: &mut ActorView) {
     }
     view.add_field("height", "chain height", height, "adds");
     view.add_field("work", "total work", miner.chain.total_work(), "adds");
-    view.add_field("dropped", "blocks abandoned", miner.dropped, "drops");
+    view.add_field("dropped", "blocks abandoned", miner.dropped, "reorganises");
     view.add_field("hidden", "secret blocks", hidden, "hides");
-    view.add_field("waiting", "mempool", join_item_names(miner.pool.values()), "");
+    view.add_field("mempool", "mempool", join_item_names(miner.pool.values()), "");
     if miner.role == fact::SHOP_ROLE {
         fill_shop_view(&miner.shop, view);
     }
@@ -99,8 +99,8 @@ fn fill_log_node_view(log_node: &SignedLogNode, view: &mut ActorView) {
 
 pub(super) fn state_panels(cluster: &Cluster<'_, LedgerProtocol>) -> Vec<StatePanel> {
     match cluster.settings.ledger {
-        LedgerKind::Blockchain => vec![main_chains_panel(cluster), orders_table(cluster)],
-        LedgerKind::SignedLog => vec![payment_logs_panel(cluster), orders_table(cluster)],
+        LedgerKind::Chain => vec![main_chains_panel(cluster), orders_table(cluster)],
+        LedgerKind::Log => vec![payment_logs_panel(cluster), orders_table(cluster)],
     }
 }
 
@@ -136,7 +136,7 @@ fn main_chains_panel(cluster: &Cluster<'_, LedgerProtocol>) -> StatePanel {
         let shown = chain.blocks_between(height.saturating_sub(MAX_SHOWN_LEDGER_LENGTH), height);
         let cells = shown.map(|block| {
             let column = block.id.height;
-            let deep = column + settings.depth <= height + 1;
+            let deep = column + settings.confirmations <= height + 1;
             let state = match column > miner.published_chain_height() {
                 true => LogCellState::Volatile,
                 false if deep => LogCellState::Committed,

@@ -25,7 +25,7 @@ struct LogDiagramRow<'a> {
 }
 
 pub(super) fn draw(cluster: &Cluster<'_, LedgerProtocol>, past: &TraceSoFar<'_>) -> Whiteboard {
-    if cluster.settings.ledger == LedgerKind::Blockchain {
+    if cluster.settings.ledger == LedgerKind::Chain {
         return Whiteboard { panels: vec![block_tree_diagram::block_tree_panel(cluster, past)] };
     }
     let cast = view::actor_roles(cluster.settings);
@@ -109,7 +109,7 @@ fn tree_heads_panel(settings: &Settings, rows: &[LogDiagramRow<'_>]) -> Panel {
             Some((reader, _)) if reader.proof.is_some() => DiagramItem::new("saw conflict", Violation)
                 .tooltip("It holds two signed tree heads that contradict each other."),
             _ if copy.id == LOG_OPERATOR => DiagramItem::new("signs", Leader),
-            _ if copy.id == settings.shop_id() && settings.potholes.nobody_compares => {
+            _ if copy.id == settings.shop_id() && settings.potholes.no_witnesses => {
                 DiagramItem::new("unwitnessed", InTransition)
             }
             _ => DiagramItem::new("verified", Faint),

@@ -80,7 +80,7 @@ impl PaxosNode {
         context: &mut Context<'_>,
     ) {
         // Pothole: the promise stays low, so a delayed accept request can overwrite a chosen value.
-        if context.settings().potholes.last_overwrites {
+        if context.settings().potholes.accept_without_promise {
             return;
         }
         if let Some(sentence) = narrate::unsaved_promise(self, ballot, context) {
@@ -101,7 +101,7 @@ impl PaxosNode {
     /// the proposer would keep waiting instead of abandoning `ballot` (end of PMS 2.2).
     pub(super) fn reject(&mut self, to: ActorId, ballot: Ballot, context: &mut Context<'_>) {
         let promised = self.durable_state.promised;
-        self.unsynced_writes.send_after_sync(to, Message::Refused { ballot, promised }, context);
+        self.unsynced_writes.send_after_sync(to, Message::Rejected { ballot, promised }, context);
     }
 
     /// The node's accepted and chosen values, from slot `first_slot` on.

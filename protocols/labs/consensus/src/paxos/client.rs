@@ -53,20 +53,24 @@ impl Requests for PaxosClient {
             open.node = next_node(open.node, context.node_count());
             self.preferred_node = open.node;
         }
-        let (text, node) = (open.request.label(), open.node);
+        let (text, node) = (request_label(&open.request.operation).into(), open.node);
         if is_retry {
             context.rule("client", || {
                 format!("retries request {} at {node}, because it has had no response", open.number)
             });
         }
-        context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
+        context.report_fact(if is_retry {
+            Fact::Retried { text, node }
+        } else {
+            Fact::RequestSent { text, node }
+        });
         let operation = open.request.operation.clone();
         context.send(node, Message::Request { sequence: open.number, operation });
         Some(context.settings().timeout)
     }
 
     fn gave_up(&mut self, open: &OpenRequest, context: &mut Context<'_>) {
-        context.report_fact(Fact::GaveUp { text: open.request.label() });
+        context.report_fact(Fact::GaveUp { text: request_label(&open.request.operation).into() });
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
@@ -77,8 +81,8 @@ impl Requests for PaxosClient {
         }
         let Some(open) = client.take_request_for_response(sequence, context) else { return };
         let (outcome, output) = client.memory.workload.record_response(&open.request.operation, &response);
-        let (text, answer) = (open.request.label(), response.trace_text().into());
-        context.report_fact(Fact::Answered { text, answer, node: from });
+        let (text, answer) = (request_label(&open.request.operation).into(), response.detail().into());
+        context.report_fact(Fact::ResponseReceived { text, answer, node: from });
         client.complete_request(open.id, outcome, output, from, context);
     }
 }

@@ -1,7 +1,5 @@
 //! The events that nodes and clients report. Monitors, timeline bands, measures and lesson conditions read them.
 
-use super::names::DISPLAY_NAMES;
-use super::request_label::reword_request;
 use super::{Ballot, Slot, SlotValue};
 use sim::prelude::*;
 
@@ -13,7 +11,7 @@ pub enum Fact {
     Starts { promised: Ballot },
     #[says("{me} starts ballot {ballot} and sends prepare requests")]
     #[role(Role::new(RoleCategory::Candidate, PROPOSER_LABEL, ballot.0))]
-    Begins { ballot: Ballot },
+    BallotStarted { ballot: Ballot },
     #[says("{me} promises {to} that it will reject ballots below {ballot}")]
     #[role(acceptor_role(*ballot))]
     #[minor]
@@ -28,7 +26,7 @@ pub enum Fact {
     #[says("{me} is preempted by {to}, which has the higher ballot {ballot}")]
     #[values(ballot, to)]
     #[role(acceptor_role(*ballot))]
-    GivesWay { ballot: Ballot, to: ActorId },
+    Preempted { ballot: Ballot, to: ActorId },
     #[says("{me} proposes {} for slot {slot} in ballot {ballot}", payload.quoted_label())]
     #[values(payload, slot, ballot)]
     Proposes { payload: SlotValue, slot: Slot, ballot: Ballot },
@@ -36,7 +34,7 @@ pub enum Fact {
     #[says("{me} adopts {} for slot {slot}, a value that was accepted in ballot {before}", payload.quoted_label())]
     #[values(payload, slot, before)]
     #[matters]
-    Keeps { payload: SlotValue, slot: Slot, before: Ballot },
+    Adopts { payload: SlotValue, slot: Slot, before: Ballot },
     /// A new leader proposes a no-op for `slot`, because none of the acceptors that promised its ballot reported a value there.
     #[says("{me} fills the gap at slot {slot} by proposing a no-op")]
     #[matters]
@@ -54,15 +52,15 @@ pub enum Fact {
     #[matters(*counted)]
     Chosen { payload: SlotValue, slot: Slot, ballot: Ballot, counted: bool },
     #[says("{me} detects a duplicate request from {client} and does not apply it again")]
-    Recognised { client: ActorId },
-    #[says("{me} sends the request “{}” to {node}", reword_request(text))]
-    Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} retries the request “{}”, sending it to {node}", reword_request(text))]
+    Deduplicated { client: ActorId },
+    #[says("{me} sends the request “{}” to {node}", text)]
+    RequestSent { text: Arc<str>, node: ActorId },
+    #[says("{me} retries the request “{}”, sending it to {node}", text)]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{node} responds to {me}'s request “{}” with {}", reword_request(text), quote_client_result(&DISPLAY_NAMES.reword(answer)))]
+    #[says("{node} responds to {me}'s request “{}” with {}", text, quote_client_result(&answer))]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
-    #[says("{me} gives up on the request “{}” without knowing whether it took effect", reword_request(text))]
+    ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId },
+    #[says("{me} gives up on the request “{}” without knowing whether it took effect", text)]
     #[matters]
     GaveUp { text: Arc<str> },
 }

@@ -28,7 +28,7 @@ sim::figures! {
 /// point for each.
 fn fsync_count_points(_: u32) -> Vec<CurvePoint> {
     let trace = Experiment::new(&super::LAB)
-        .set("load=off latency_min=0s latency_max=0s work=0s sync_max=10ms sync_min=10ms")
+        .set("load=off latency_min=0s latency_max=0s processing_time=0s sync_max=10ms sync_min=10ms")
         .commands(["100ms put c1 list=milk to n1", "500ms put c1 list=tea to n1"])
         .run(Span::secs(1));
     let latencies = trace.timeline.operations.iter().filter_map(OperationRecord::latency);

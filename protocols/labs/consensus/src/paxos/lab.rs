@@ -29,8 +29,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] =
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with(&[
         // Force leader changes, sometimes with one other node on the old leader's side.
-        FaultClass::Verb("cut @leader for 500ms"),
-        FaultClass::Verb("cut @leader {node} for 700ms"),
+        FaultClass::Verb { text: "partition @leader for 500ms", stream: 0xfa42_dce6_b90b_ed37 },
+        FaultClass::Verb { text: "partition @leader {node} for 700ms", stream: 0x2f9c_6775_bb21_0d60 },
     ])
 }
 
@@ -41,8 +41,11 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let mut claims = vec![GuaranteeClaim::always("linearizable", faults)];
     let answer = settings.max_request_latency();
     if progress_relations(settings).iter().all(Relation::holds) {
-        let within =
-            settings.max_backoff() + settings.patience + settings.timeout * 2 + answer * 4 + settings.think;
+        let within = settings.max_backoff()
+            + settings.backoff
+            + settings.timeout * 2
+            + answer * 4
+            + settings.think_time;
         claims.push(GuaranteeClaim::liveness(within, true, faults));
     }
     claims
@@ -58,7 +61,7 @@ fn progress_relations(settings: &Settings) -> [Relation; 4] {
     [
         Relation::at_least(
             "backoff",
-            settings.patience,
+            settings.backoff,
             "heartbeat + latency_max",
             settings.heartbeat + settings.latency_max,
         ),
@@ -70,7 +73,7 @@ fn progress_relations(settings: &Settings) -> [Relation; 4] {
         ),
         Relation::at_least(
             "client_deadline",
-            settings.give_up,
+            settings.client_deadline,
             "twice the longest response time",
             answer * 2,
         ),
@@ -78,7 +81,7 @@ fn progress_relations(settings: &Settings) -> [Relation; 4] {
             "heartbeat",
             settings.heartbeat,
             "the time to process a burst of messages",
-            settings.work * (8 * u64::from(settings.nodes + settings.clients)),
+            settings.processing_time * (8 * u64::from(settings.nodes + settings.clients)),
         ),
     ]
 }

@@ -22,7 +22,7 @@ impl PaxosNode {
             return self.add_pending_request(Arc::new(command), true, context);
         };
         context.rule("request", narrate::answers_from_session(client, sequence));
-        context.report_fact(Fact::Recognised { client });
+        context.report_fact(Fact::Deduplicated { client });
         context.send(client, Message::Reply { sequence, response });
     }
 
@@ -59,7 +59,7 @@ impl PaxosNode {
         }
         self.raise_promise_implicitly(from, ballot, context);
         let promised = self.durable_state.promised;
-        // This can happen only with the pothole `last_overwrites`.
+        // This can happen only with the pothole `accept_without_promise`.
         if promised < ballot {
             context.rule("accept", narrate::keeps_low_promise(ballot, promised));
             context.concerns(votes);
@@ -115,7 +115,7 @@ impl PaxosNode {
         self.pending_requests.remove(&client);
         self.failed_ballot_attempts = 0;
         if self.pending_requests.is_empty() {
-            context.cancel_timer(Timer::ProposerBackoff);
+            context.cancel_timer(Timer::Propose);
         }
     }
 
@@ -138,7 +138,7 @@ impl PaxosNode {
         self.observe_ballot(ballot, context);
         if self.last_applied_slot < applied {
             context.rule("catch-up", narrate::catches_up(self, from, applied));
-            context.send(from, Message::Lacks { from: self.last_applied_slot.next() });
+            context.send(from, Message::CatchUp { from: self.last_applied_slot.next() });
         }
     }
 

@@ -9,7 +9,7 @@ sim::measures! {
     let answers = ResponseStats::from_ok_or_failed_operations(trace, end);
 
     /// Operations completed per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// The share of finished operations that received a response.
     availability in "%" = answers.success_percent();
     /// The median latency of completed operations.
@@ -17,13 +17,13 @@ sim::measures! {
     /// The 99th percentile latency of completed operations.
     latency_p99 in "ms" = answers.latency_percentile_ms(99);
     /// The number of ballots that proposers started.
-    ballots = count_facts!(trace, Fact::Begins { .. });
+    ballots = count_facts!(trace, Fact::BallotStarted { .. });
     /// The number of ballots that received promises from a majority.
-    led = count_facts!(trace, Fact::Leads { .. });
+    ballots_won = count_facts!(trace, Fact::Leads { .. });
     /// The number of previously accepted values that a new leader had to propose again.
-    kept = count_facts!(trace, Fact::Keeps { .. });
+    values_adopted = count_facts!(trace, Fact::Adopts { .. });
     /// The number of gaps in the log that were filled with a no-op.
-    filled = count_facts!(trace, Fact::Fills { .. });
+    gaps_filled = count_facts!(trace, Fact::Fills { .. });
     /// Messages sent per completed operation.
     messages = answers.messages_per_success();
 }

@@ -34,7 +34,7 @@ pub enum Message {
     /// The response to a message whose ballot is below the acceptor's promise.
     #[says("rejected: promised {promised}")]
     #[detail("ballot {ballot} is rejected, because the acceptor has promised ballot {promised}")]
-    Refused { ballot: Ballot, promised: Ballot },
+    Rejected { ballot: Ballot, promised: Ballot },
     #[says("{}", chosen_values_label(votes))]
     #[detail("announces that a majority has chosen {}", describe_votes(votes))]
     #[asks]
@@ -49,13 +49,13 @@ pub enum Message {
     #[says("fetch from slot {from}")]
     #[detail("request for the values chosen from slot {from} onwards")]
     #[asks]
-    Lacks { from: Slot },
+    CatchUp { from: Slot },
     /// A client request, forwarded to the leader.
     #[says("{}", request_label(&it.operation))]
     #[detail("forwarded request {} from {}: {}", it.sequence, it.client, request_label(&it.operation))]
     #[asks]
     #[bytes(112)]
-    Pass(Arc<ClientCommand>),
+    Forward(Arc<ClientCommand>),
     /// A client request. A retry has the same sequence number.
     #[named(operation.kind())]
     #[says("{}", request_label(operation))]

@@ -96,16 +96,12 @@ pub enum Timer {
     /// Fires when a node has waited long enough for another proposer to get its pending requests chosen. The node then forwards
     /// them again or starts its own ballot.
     #[shown]
-    #[named("propose")]
-    ProposerBackoff,
+    Propose,
     /// Fires periodically at a proposer, which sends heartbeats and resends unanswered messages.
     Heartbeat,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(

@@ -53,20 +53,20 @@ impl sim::Monitor<PaxosStore> for Monitor {
                 });
                 report.concerns(&(id, fact));
                 let is_new_leader = self.latest_elected_leader == Some((id, at));
-                report.goal_reached_if(!counted && is_new_leader, SometimesLeaderCatchUp);
+                report.goal_reached_if(!counted && is_new_leader, LeaderStartsWithIncompleteLog);
             }
             Fact::Leads { .. } => {
                 self.latest_elected_leader = Some((id, at));
                 self.current_leaders.insert(id);
-                report.goal_reached_if(self.current_leaders.len() > 1, SometimesConcurrentLeaders);
+                report.goal_reached_if(self.current_leaders.len() > 1, TwoLeaders);
             }
-            Fact::GivesWay { .. } => {
-                report.goal_reached_if(self.current_leaders.remove(&id), SometimesLeaderPreemption)
+            Fact::Preempted { .. } => {
+                report.goal_reached_if(self.current_leaders.remove(&id), LeaderPreempted)
             }
-            Fact::Keeps { before, slot, .. } => {
+            Fact::Adopts { before, slot, .. } => {
                 let was_chosen = self.chosen_by_slot.get(slot.0 - 1).is_some_and(Option::is_some);
                 let has_crashed = self.crashed_nodes.contains(&before.owner(self.node_count));
-                report.goal_reached_if(!was_chosen && has_crashed, SometimesLeaderAdoptsAcceptedValue);
+                report.goal_reached_if(!was_chosen && has_crashed, ValueRecovered);
             }
             _ => {}
         }
@@ -113,7 +113,7 @@ impl Monitor {
             let sentence = format!(
                 "{node} {action} ballot {ballot}, although it had already promised ballot {promised}"
             );
-            report.violation(PromisesNeverDecrease, sentence);
+            report.violation(PromisesKept, sentence);
             report.concerns(&(node, fact, promised, promised.owner(self.node_count)));
         }
     }
@@ -140,7 +140,7 @@ impl Monitor {
             let sentence = format!(
                 "{first} was chosen for slot {slot}{how}, but a majority accepted {other} in ballot {ballot}"
             );
-            report.violation(OneValueChosenPerSlot, sentence);
+            report.violation(Agreement, sentence);
             report.concerns(&subjects);
         }
     }
@@ -157,7 +157,7 @@ impl Monitor {
             self.chosen_by_slot.set(slot.0 - 1, Some(payload.clone()));
             return;
         };
-        report.violation_if(known != payload, OneValueChosenPerSlot, || {
+        report.violation_if(known != payload, Agreement, || {
             let (chosen, learned) = distinct_labels(known, payload);
             format!("{chosen} was chosen for slot {slot}, but {node} learned {learned}")
         });
@@ -204,7 +204,7 @@ mod tests {
             |second| violations_after(&[&majority[..], &[(N1, chosen(1)), (N2, chosen(second))]].concat());
         assert!(learn(1).is_empty());
         // Two requests are different values even if they have the same operation.
-        assert_eq!(learn(2), ["one value a slot", "learned-values-are-chosen"]);
+        assert_eq!(learn(2), ["agreement", "learned-values-are-chosen"]);
     }
 
     fn accepts(node: u16, ballot: u64, sequence: u64) -> (ActorId, Fact) {
@@ -225,7 +225,7 @@ mod tests {
         let other = [3, 4, 5].map(|node| accepts(node, 2, 2));
         assert!(violations_after(&[&first[..], &same].concat()).is_empty());
         assert!(violations_after(&[&first[..2], &other].concat()).is_empty(), "two of five are no majority");
-        assert_eq!(violations_after(&[&first[..], &other].concat()), ["one value a slot"]);
+        assert_eq!(violations_after(&[&first[..], &other].concat()), ["agreement"]);
     }
 
     #[test]
@@ -233,7 +233,7 @@ mod tests {
         let promised = |ballot| (N1, Fact::Promised { ballot: Ballot(ballot), to: N2 });
         let granted = (N2, Fact::Granted { ballot: Ballot(7), by: N1 });
         assert!(violations_after(&[promised(7), promised(2)]).is_empty());
-        assert_eq!(violations_after(&[promised(7), granted.clone(), promised(2)]), ["promises only rise"]);
+        assert_eq!(violations_after(&[promised(7), granted.clone(), promised(2)]), ["promises-kept"]);
         assert!(violations_after(&[promised(7), granted, promised(12)]).is_empty());
     }
 }

@@ -47,7 +47,7 @@ pub(super) fn accepts<'a>(
     context: &Context<'_>,
 ) -> impl FnOnce() -> String + use<'a> {
     let promised = node.durable_state.promised;
-    let skips_promise = context.settings().potholes.last_overwrites && ballot > promised;
+    let skips_promise = context.settings().potholes.accept_without_promise && ballot > promised;
     move || {
         let bug = if skips_promise { ", but does not raise that promise" } else { "" };
         let value = payload.distinct_label();

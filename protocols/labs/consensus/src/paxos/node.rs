@@ -108,10 +108,10 @@ impl PaxosNode {
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
-        context.simulate_processing_time(context.settings().work);
+        context.simulate_processing_time(context.settings().processing_time);
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(Timer::ProposerBackoff) => self.on_backoff_expired(context),
+            Event::Timer(Timer::Propose) => self.on_backoff_expired(context),
             Event::Timer(Timer::Heartbeat) => self.on_heartbeat_due(context),
             Event::Synced(sync) => self.on_synced(sync, context),
             Event::DiskFailed { full } => sim::kit::abort_on_disk_failure(full, context),
@@ -126,17 +126,17 @@ impl PaxosNode {
             Accept { ballot, slot, payload } => self.on_accept(from, ballot, slot, payload, context),
             Promise { ballot, votes } => self.on_promise(from, ballot, &votes, context),
             Accepted { ballot, slot } => self.on_accepted(from, ballot, slot, context),
-            Refused { ballot, promised } if self.own_ballot() == Some(ballot) => {
+            Rejected { ballot, promised } if self.own_ballot() == Some(ballot) => {
                 self.on_refused(from, promised, context)
             }
             Chosen { votes } => self.on_chosen(from, &votes, context),
             Heartbeat { ballot, applied } => self.on_heartbeat(from, ballot, applied, context),
-            Lacks { from: slot } => self.on_catch_up_request(from, slot, context),
-            Pass(command) => self.on_forwarded_request(command, context),
+            CatchUp { from: slot } => self.on_catch_up_request(from, slot, context),
+            Forward(command) => self.on_forwarded_request(command, context),
             Request { sequence, operation } => {
                 self.on_request(ClientCommand { client: from, sequence, operation }, context);
             }
-            Refused { .. } | Reply { .. } => {}
+            Rejected { .. } | Reply { .. } => {}
         }
     }
 

@@ -38,7 +38,7 @@ impl PaxosNode {
         let (promised, found) = (SortedSet::new(), SortedMap::new());
         self.role = ProposerRole::Preparing(PrepareState { ballot, from, own, promised, found });
         self.reports.clear();
-        context.report_fact(Fact::Begins { ballot });
+        context.report_fact(Fact::BallotStarted { ballot });
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
         for other in self.acceptors_to_contact_first(context) {
             self.unsynced_writes.send_after_sync(other, Message::Prepare { ballot, from }, context);
@@ -138,7 +138,7 @@ impl PaxosNode {
                 Some(AcceptedValue { ballot: before, payload, .. }) => {
                     context.rule("adopt", narrate::adopts(payload, slot, *before, context));
                     context.concerns(&(slot, payload));
-                    context.report_fact(Fact::Keeps { payload: payload.clone(), slot, before: *before });
+                    context.report_fact(Fact::Adopts { payload: payload.clone(), slot, before: *before });
                     self.propose(slot, payload.clone(), context);
                 }
                 // No lower ballot can have chosen a value here, so any value is safe. A gap would keep all
@@ -201,7 +201,7 @@ impl PaxosNode {
         context.rule("choose", narrate::chooses(slot, ballot, &accepted));
         let vote = AcceptedValue { ballot, payload, chosen: true };
         // This announcement may be lost. A node that misses it notices at the next heartbeat and asks.
-        if context.settings().eager {
+        if context.settings().eager_announce {
             let votes = [(slot, vote.clone())].into();
             context.broadcast(self.peer_ids(context), &Message::Chosen { votes });
         }
@@ -246,11 +246,11 @@ impl PaxosNode {
                 Some(leader) => {
                     for command in self.take_unsent_requests() {
                         context.rule("request", narrate::forwards(command.client, leader));
-                        context.send(leader, Message::Pass(command));
+                        context.send(leader, Message::Forward(command));
                     }
                     self.start_backoff_timer(context);
                 }
-                None if context.is_timer_set(Timer::ProposerBackoff) => {}
+                None if context.is_timer_set(Timer::Propose) => {}
                 None => self.start_ballot(context),
             },
         }
@@ -267,12 +267,12 @@ impl PaxosNode {
 
     /// Returns the presumed leader, to which this node can forward requests: the owner of the highest ballot seen from a peer.
     /// Returns `None` if that ballot has not been seen recently, or if `MAX_FORWARDING_ATTEMPTS` attempts in a row have failed.
-    /// With the `no_waiting` pothole (injected bug), nodes never forward, so the result is always `None`.
+    /// With the `no_backoff` pothole (injected bug), nodes never forward, so the result is always `None`.
     pub fn forwarding_target(&self, context: &Context<'_>) -> Option<ActorId> {
         let (ballot, at) = self.highest_peer_ballot_seen?;
         let (owner, settings) = (ballot.owner(context.settings().nodes), context.settings());
-        let trusts = self.failed_ballot_attempts < MAX_FORWARDING_ATTEMPTS && !settings.potholes.no_waiting;
-        let recent = context.monotonic_time().since(at) < settings.patience;
+        let trusts = self.failed_ballot_attempts < MAX_FORWARDING_ATTEMPTS && !settings.potholes.no_backoff;
+        let recent = context.monotonic_time().since(at) < settings.backoff;
         (owner != self.id && trusts && recent).then_some(owner)
     }
 
@@ -281,15 +281,15 @@ impl PaxosNode {
     /// has random jitter.
     fn start_backoff_timer(&self, context: &mut Context<'_>) {
         // Pothole: each proposer's Prepare can arrive in time to block the other's Accept, again and again.
-        if context.settings().potholes.no_waiting {
+        if context.settings().potholes.no_backoff {
             context.rule("preempted", narrate::skips_backoff());
-            return context.set_timer(Timer::ProposerBackoff, Span::millis(1));
+            return context.set_timer(Timer::Propose, Span::millis(1));
         }
-        if !context.is_timer_set(Timer::ProposerBackoff) {
+        if !context.is_timer_set(Timer::Propose) {
             let backoff = context.settings().backoff_after(self.failed_ballot_attempts);
             let wait = backoff + Span(context.new_rng().random_below(backoff.0));
             context.rule("preempted", narrate::backs_off(wait));
-            context.set_timer(Timer::ProposerBackoff, wait);
+            context.set_timer(Timer::Propose, wait);
         }
     }
 
@@ -320,7 +320,7 @@ impl PaxosNode {
             self.role = ProposerRole::Acceptor;
             self.failed_ballot_attempts += 1;
             context.cancel_timer(Timer::Heartbeat);
-            context.report_fact(Fact::GivesWay { ballot, to: ballot.owner(context.settings().nodes) });
+            context.report_fact(Fact::Preempted { ballot, to: ballot.owner(context.settings().nodes) });
             // Drop forwarded requests, because their senders will forward them again.
             self.pending_requests.retain(|_, pending| pending.mine);
         }

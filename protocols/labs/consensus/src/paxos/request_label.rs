@@ -10,8 +10,3 @@ pub(super) fn request_label(operation: &Operation) -> String {
         other => other.label(),
     }
 }
-
-/// The label of the request that a fact records as `text`. Facts are part of a run's hash, so they keep the store's own wording.
-pub(super) fn reword_request(text: &str) -> String {
-    text.strip_prefix("swap nothing→").map_or_else(|| text.to_owned(), |value| format!("propose {value}"))
-}

@@ -14,7 +14,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, PaxosStore>) -> Vec<(Invaria
             if let Some(other) = theirs.chosen_value(slot).filter(|other| **other != vote.payload) {
                 let (mine, theirs) = (vote.payload.short_label(), other.short_label());
                 let sentence = format!("{a} learned “{mine}” for slot {slot}, but {b} learned “{theirs}”");
-                violations.push((Invariant::OneValueChosenPerSlot, sentence));
+                violations.push((Invariant::Agreement, sentence));
             }
         }
     }

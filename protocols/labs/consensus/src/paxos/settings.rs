@@ -1,6 +1,6 @@
 //! The lab's settings and potholes, and the values derived from them.
 
-use super::Invariant::{OneValueChosenPerSlot, PromisesNeverDecrease};
+use super::Invariant::{Agreement, PromisesKept};
 use crate::requests::WorkloadMix;
 use sim::{ActorId, Parameters, Span};
 
@@ -15,7 +15,7 @@ pub struct Settings {
     /// How long a node waits for another proposer to handle its requests before it starts its own ballot. The wait doubles
     /// after each rejection or timeout, up to four times this value.
     #[span(250ms, 5ms..=60s)]
-    pub patience: Span,
+    pub backoff: Span,
     /// How often the leader sends heartbeats, and how often a proposer resends unanswered messages.
     #[span(100ms, 2ms..=60s)]
     pub heartbeat: Span,
@@ -24,7 +24,7 @@ pub struct Settings {
     pub thrifty: bool,
     /// The leader announces a chosen value immediately instead of waiting for the next heartbeat.
     #[switch(on)]
-    pub eager: bool,
+    pub eager_announce: bool,
     #[common(10ms)]
     pub latency_min: Span,
     #[common(30ms)]
@@ -34,14 +34,14 @@ pub struct Settings {
     #[common(8ms)]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     /// The number of keys that the background load uses. With a single key, that key is the shopping list.
     #[count(1, 1..=16, "keys")]
     pub keys: u16,
     #[common]
-    pub think: Span,
+    pub think_time: Span,
     #[common]
     pub reads_share: u64,
     /// The share of background requests that are compare-and-set operations.
@@ -51,7 +51,7 @@ pub struct Settings {
     #[span(500ms, 5ms..=60s)]
     pub timeout: Span,
     #[common]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -60,23 +60,23 @@ pub struct Settings {
 pub struct Potholes {
     /// An acceptor does not raise its promise when it accepts a value, so a late proposal from a lower ballot can overwrite
     /// that value.
-    #[breaks("Accept without raising the promise", "linearizable", OneValueChosenPerSlot)]
-    pub last_overwrites: bool,
+    #[breaks("Accept without raising the promise", "linearizable", Agreement)]
+    pub accept_without_promise: bool,
     /// A proposer counts promises for one of its earlier ballots towards the majority for its current ballot.
-    #[breaks("Count stale promises", "linearizable", OneValueChosenPerSlot)]
+    #[breaks("Count stale promises", "linearizable", Agreement)]
     pub stale_promises: bool,
     /// A new leader proposes the first value that an acceptor reports instead of the value with the highest ballot.
-    #[breaks("Adopt the first reported value", "linearizable", OneValueChosenPerSlot)]
+    #[breaks("Adopt the first reported value", "linearizable", Agreement)]
     pub first_report: bool,
     /// An acceptor keeps its promise only in memory, so it forgets the promise in a crash.
-    #[breaks("Promises not persisted", "linearizable", OneValueChosenPerSlot, PromisesNeverDecrease)]
+    #[breaks("Promises not persisted", "linearizable", Agreement, PromisesKept)]
     pub forget_promise: bool,
     /// A rejected proposer immediately starts a higher ballot, and no node defers to another, so proposers keep preempting
     /// each other.
     #[breaks("Duelling proposers without backoff", "progress")]
-    pub no_waiting: bool,
+    pub no_backoff: bool,
     /// An acceptor serves a prepare or accept request even if it has promised a higher ballot.
-    #[breaks("Serve a lower ballot", "linearizable", OneValueChosenPerSlot, PromisesNeverDecrease)]
+    #[breaks("Serve a lower ballot", "linearizable", Agreement, PromisesKept)]
     pub serve_lower_ballot: bool,
     /// An acceptor rejects a request from the very ballot that it has promised.
     #[breaks("Reject the promised ballot", "progress")]
@@ -85,10 +85,10 @@ pub struct Potholes {
     #[breaks("Reject a higher ballot", "progress")]
     pub reject_higher_ballot: bool,
     /// A new leader proposes its own value, even if a promise reports an accepted one.
-    #[breaks("Ignore reported values", "linearizable", OneValueChosenPerSlot)]
+    #[breaks("Ignore reported values", "linearizable", Agreement)]
     pub ignore_reports: bool,
     /// A new leader proposes the value that the most acceptors report instead of the value with the highest ballot.
-    #[breaks("Adopt the most reported value", "linearizable", OneValueChosenPerSlot)]
+    #[breaks("Adopt the most reported value", "linearizable", Agreement)]
     pub most_reported: bool,
     /// A proposer whose majority reports no value waits for one, instead of proposing its own.
     #[breaks("Wait for a reported value", "progress")]
@@ -104,16 +104,16 @@ impl Settings {
     /// starts its own ballot.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
-        let Potholes { last_overwrites, stale_promises, .. } = settings.potholes;
-        if settings.load && (last_overwrites || stale_promises) {
+        let Potholes { accept_without_promise, stale_promises, .. } = settings.potholes;
+        if settings.load && (accept_without_promise || stale_promises) {
             // Both bugs need competing ballots, so make nodes start their own ballots sooner.
-            settings.patience = settings.patience.min(Span::millis(40));
-            settings.think = settings.think.min(Span::millis(50));
+            settings.backoff = settings.backoff.min(Span::millis(40));
+            settings.think_time = settings.think_time.min(Span::millis(50));
         }
-        if settings.load && last_overwrites {
+        if settings.load && accept_without_promise {
             // This bug needs an acceptor that accepts in a ballot whose prepare request it never received.
             settings.thrifty = true;
-            settings.eager = false;
+            settings.eager_announce = false;
             settings.heartbeat = settings.heartbeat.max(Span::secs(1));
         }
         settings
@@ -130,7 +130,7 @@ impl Settings {
     /// Returns how long a proposer waits before it retries after `failed_attempts` consecutive failures, before random jitter is
     /// added. The wait doubles with each failure, up to a limit.
     pub fn backoff_after(&self, failed_attempts: u32) -> Span {
-        self.patience * (1 << failed_attempts.min(MAX_BACKOFF_DOUBLINGS))
+        self.backoff * (1 << failed_attempts.min(MAX_BACKOFF_DOUBLINGS))
     }
 
     /// The longest possible backoff, including jitter.
@@ -140,11 +140,11 @@ impl Settings {
 
     /// An upper bound on a request's latency in a fault-free cluster that has no leader yet. It covers the request, its
     /// forwarding, both Paxos phases, three fsyncs, announcing the chosen value and the response. It adds heartbeat intervals if
-    /// the proposer contacts only a majority at first (`thrifty` on), or announces chosen values only with heartbeats (`eager`
+    /// the proposer contacts only a majority at first (`thrifty` on), or announces chosen values only with heartbeats (`eager_announce`
     /// off).
     pub fn max_request_latency(&self) -> Span {
-        let waits = u64::from(self.thrifty) * 4 + u64::from(!self.eager);
-        self.latency_max * 8 + self.sync_max * 3 + self.work * 12 + self.heartbeat * waits
+        let waits = u64::from(self.thrifty) * 4 + u64::from(!self.eager_announce);
+        self.latency_max * 8 + self.sync_max * 3 + self.processing_time * 12 + self.heartbeat * waits
     }
 
     pub fn workload_mix(&self) -> WorkloadMix {

@@ -59,11 +59,11 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
             view.add_field("open", "slots awaiting a majority", open.len(), "proposes");
         }
     }
-    view.add_field_if_some("ballot", "current ballot", paxos.own_ballot(), "begins");
+    view.add_field_if_some("ballot", "current ballot", paxos.own_ballot(), "ballot-started");
     view.add_field("applied", "last applied slot", paxos.last_applied_slot, "chosen");
     view.add_field("last", "last slot with a value", paxos.durable_state.last_slot(), "accepts");
     if let Some((ballot, at)) = paxos.highest_peer_ballot_seen {
-        view.add_field("hears", "last ballot seen from another node", format!("{ballot}, at {at}"), "");
+        view.add_field("last-seen", "last ballot seen from another node", format!("{ballot}, at {at}"), "");
     }
     if !paxos.pending_requests.is_empty() {
         let operations = || paxos.pending_requests.values().map(|pending| &pending.command.operation);
@@ -73,7 +73,7 @@ fn describe_server(paxos: &PaxosNode, view: &mut ActorView) {
             reads if reads == paxos.pending_requests.len() => "keys with pending reads",
             _ => "pending writes and keys with pending reads",
         };
-        view.add_field("wants", label, join_with(operations().map(|it| it.short_label()), ", "), "");
+        view.add_field("pending", label, join_with(operations().map(|it| it.short_label()), ", "), "");
     }
 }
 

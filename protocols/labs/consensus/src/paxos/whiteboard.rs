@@ -109,7 +109,7 @@ fn recent_rounds<'a>(
         }
 
         let (ballot, value) = match fact {
-            Fact::Begins { ballot } => {
+            Fact::BallotStarted { ballot } => {
                 ballot_by_proposer.insert(*actor, *ballot);
                 (*ballot, None)
             }
@@ -182,12 +182,12 @@ fn add_rejections(
 ) {
     let Some(start) = rounds.iter().map(|round| round.began).min() else { return };
     let begun = Vec::from_iter(facts.iter().filter_map(|(at, proposer, _, fact)| match fact {
-        Fact::Begins { ballot } => Some((*at, *proposer, *ballot)),
+        Fact::BallotStarted { ballot } => Some((*at, *proposer, *ballot)),
         _ => None,
     }));
 
     let messages = past.messages((start, end));
-    for (refusal, _) in messages.iter().filter(|(_, kind)| *kind == "refused") {
+    for (refusal, _) in messages.iter().filter(|(_, kind)| *kind == "rejected") {
         let Some(request) = past.message_handled_in(refusal.sent_by).and_then(|id| past.message(id)) else {
             continue;
         };

@@ -13,10 +13,10 @@
 //! | `contradict` | proposes and votes for the null request instead, and checkpoints a false digest |
 //! | `falsify` | sends clients false results, and sends replicas states with an invented value, even unrequested |
 //! | `rewrite` | hides or alters its certificates, or asks for a distant view; as new primary, omits prepared requests |
-//! | `ignore` | ignores all requests from one client: the first, or the one named in `lie n1 ignore to c2` |
-//! | `whim` | picks one of several lies, or the truth, at random for each message |
-//! | `relabel` | votes in every replica's name, labelling the signatures as keyed hashes whose keys are the public keys |
-//! | `repeat` | sends a false state, with a quorum of signatures that are all its own |
+//! | `censor` | ignores all requests from one client: the first, or the one named in `byzantine n1 censor to c2` |
+//! | `random` | picks one of several lies, or the truth, at random for each message |
+//! | `algorithm-confusion` | votes in every replica's name, labelling the signatures as keyed hashes whose keys are the public keys |
+//! | `repeat-signatures` | sends a false state, with a quorum of signatures that are all its own |
 //! | `quantum` | votes in every replica's name, with Ed25519 private keys that it has derived from the public keys |
 //!
 //! PBFT tolerates an attacker with a quantum computer only if no replica accepts Ed25519 (see `untolerated_behaviours`).
@@ -42,10 +42,10 @@ pub(super) const BYZANTINE_BEHAVIOURS: &[&str] = &[
     "contradict",
     "falsify",
     "rewrite",
-    "ignore",
-    "whim",
-    "relabel",
-    "repeat",
+    "censor",
+    "random",
+    "algorithm-confusion",
+    "repeat-signatures",
     "quantum",
 ];
 
@@ -65,7 +65,7 @@ pub(super) fn behaviours_for_random_faults(settings: &Settings) -> &'static [&'s
     let count = match settings.signers.scheme() {
         SignatureScheme::Ed25519 if has_signature_pothole => NON_QUANTUM_BEHAVIOUR_COUNT,
         SignatureScheme::Ed25519 => NON_CRYPTOGRAPHIC_BEHAVIOUR_COUNT,
-        SignatureScheme::SimulatedEd25519 if is_default => NON_CRYPTOGRAPHIC_BEHAVIOUR_COUNT,
+        SignatureScheme::Tags if is_default => NON_CRYPTOGRAPHIC_BEHAVIOUR_COUNT,
         _ => BYZANTINE_BEHAVIOURS.len(),
     };
     &BYZANTINE_BEHAVIOURS[..count]
@@ -102,20 +102,22 @@ pub(super) fn tamper_with_message(
     to: ActorId,
     random: u64,
 ) -> Option<Message> {
-    use SignatureScheme::{Ed25519, ForgeableKeyedHash};
-    let behaviour = if behaviour == "whim" { random_byzantine_behaviour(random) } else { behaviour };
+    use SignatureScheme::{Ed25519, Keyed};
+    let behaviour = if behaviour == "random" { random_byzantine_behaviour(random) } else { behaviour };
     match (behaviour, message) {
         ("equivocate", _) if !is_equivocation_target(to) => None,
         ("equivocate" | "swap", _) => renumber_message(message, swap_sequence_number_pairwise),
         ("skip", _) => renumber_message(message, |old| SequenceNumber(old.0 + SKIP_ATTACK_SEQUENCE_OFFSET)),
         ("forge", Message::Vote(vote)) if vote.phase != Checkpoint => Some(forge_with_own_key(vote, to)),
-        ("relabel", Message::Vote(vote)) if vote.phase != Checkpoint => {
-            Some(impersonate_replicas(vote, to, |by, claim| sign_uncached(by, ForgeableKeyedHash, claim)))
+        ("algorithm-confusion", Message::Vote(vote)) if vote.phase != Checkpoint => {
+            Some(impersonate_replicas(vote, to, |by, claim| sign_uncached(by, Keyed, claim)))
         }
         ("quantum", Message::Vote(vote)) if vote.phase != Checkpoint => {
             Some(impersonate_replicas(vote, to, |by, claim| KeyPair::derive(by, Ed25519).sign(claim, 1)))
         }
-        ("repeat", Message::Vote(vote)) if vote.phase == Checkpoint => Some(forge_state_transfer(vote)),
+        ("repeat-signatures", Message::Vote(vote)) if vote.phase == Checkpoint => {
+            Some(forge_state_transfer(vote))
+        }
         ("contradict", Message::PrePrepare { vote, request }) => {
             let vote = with_own_signature(Vote { digest: Digest::NULL, ..vote.clone() });
             Some(Message::PrePrepare { vote, request: Arc::clone(request) })
@@ -136,7 +138,7 @@ pub(super) fn tamper_with_message(
 /// would otherwise reveal the true sequence numbers.
 pub(super) fn should_withhold_message(message: &Message, behaviour: &str, to: ActorId, random: u64) -> bool {
     let tells = matches!(message, Message::Relay(_) | Message::Status(_));
-    match if behaviour == "whim" { random_byzantine_behaviour(random) } else { behaviour } {
+    match if behaviour == "random" { random_byzantine_behaviour(random) } else { behaviour } {
         "silent" => true,
         "equivocate" => tells && is_equivocation_target(to),
         "swap" | "skip" => tells,
@@ -178,7 +180,9 @@ fn describe_misbehaviour(message: &Message, behaviour: &str, to: ActorId) -> Opt
     };
     match behaviour {
         "silent" => return Some(format!("withholds {original}")),
-        "whim" => return Some(format!("decides at random whether to send, falsify or withhold {original}")),
+        "random" => {
+            return Some(format!("decides at random whether to send, falsify or withhold {original}"));
+        }
         _ => {}
     }
     let replacement = match tamper_with_message(message, behaviour, to, 0)? {
@@ -208,7 +212,7 @@ fn describe_misbehaviour(message: &Message, behaviour: &str, to: ActorId) -> Opt
 /// client's requests. Otherwise returns `None`.
 pub(super) fn censored_client(message: &Message, behaviour: &str) -> Option<ActorId> {
     let Message::Request(request) = message else { return None };
-    (behaviour == "ignore").then_some(request.client)
+    (behaviour == "censor").then_some(request.client)
 }
 
 fn is_equivocation_target(to: ActorId) -> bool {

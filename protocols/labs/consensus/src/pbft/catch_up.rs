@@ -36,15 +36,15 @@ impl Replica {
 
     /// Starts the status timer, with exponential backoff, if the replica is missing something.
     pub(super) fn arm_status_timer(&mut self, context: &mut Context<'_>) {
-        if self.is_missing_messages() && !context.is_timer_set(Timer::ReportStatus) {
+        if self.is_missing_messages() && !context.is_timer_set(Timer::Status) {
             let progress = self.current_progress();
             if self.progress_at_status_timer_start.replace(progress) != Some(progress) {
                 self.status_count_since_progress = 0;
             }
             let backoff = (1u64 << self.status_count_since_progress.min(10)).min(MAX_STATUS_BACKOFF_FACTOR);
-            let wait = context.settings().status * backoff;
+            let wait = context.settings().status_interval * backoff;
             let wait = if self.just_restarted { context.settings().latency_min } else { wait };
-            context.set_timer(Timer::ReportStatus, wait);
+            context.set_timer(Timer::Status, wait);
         }
     }
 

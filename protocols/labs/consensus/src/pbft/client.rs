@@ -74,7 +74,7 @@ impl PbftClient {
         memory.view = memory.view.max(views.min().unwrap_or(memory.view));
         let (text, response) = (open.request.label(), reply.response.clone());
         let timestamp = (!memory.is_unordered_read).then_some(open.number);
-        context.report_fact(Fact::Answered { text, response, timestamp, replies });
+        context.report_fact(Fact::ResponseReceived { text, response, timestamp, replies });
         client.complete_request(open.id, outcome, output, reply.by, context);
     }
 }
@@ -113,7 +113,7 @@ impl Requests for PbftClient {
             context.report_fact(Fact::Retried { text });
         } else {
             let node = (!self.sends_to_all_replicas).then_some(open.node);
-            context.report_fact(Fact::Asked { text, node });
+            context.report_fact(Fact::RequestSent { text, node });
         }
         let (client, timestamp, direct) = (context.me(), open.number, self.is_unordered_read);
         let operation = open.request.operation.clone();
@@ -161,7 +161,7 @@ impl Requests for PbftClient {
         let matching = memory.matching_replies(&reply.response, written).count();
         if matching < memory.replies.len() && !memory.has_reported_reply_conflict {
             memory.has_reported_reply_conflict = true;
-            context.report_fact(Fact::Differ { text: Arc::clone(&text), node: by });
+            context.report_fact(Fact::ConflictingReply { text: Arc::clone(&text), node: by });
         }
         // A session returns `Superseded` only for a request that the client has already given up on.
         if matching >= usize::from(needed) && reply.response != Response::Superseded {

@@ -124,7 +124,7 @@ pub enum Fact {
     #[says("{}", describe_rejection(me, what, *from, *named))]
     #[values(what.name(), from, named)]
     #[matters]
-    Refused { what: RejectionReason, from: ActorId, named: ActorId },
+    Rejected { what: RejectionReason, from: ActorId, named: ActorId },
     #[says("{me} recognises a request from {client} that it has already executed")]
     Repeated { client: ActorId },
     #[says(
@@ -135,7 +135,7 @@ pub enum Fact {
     Recovered { number: SequenceNumber, torn: bool },
     /// The client has sent a request to `node`, or to all replicas if `node` is `None`.
     #[says("{me} sends the request “{text}” to {}", node.map_or_else(|| "all replicas".to_owned(), |node| node.to_string()))]
-    Asked { text: Arc<str>, node: Option<ActorId> },
+    RequestSent { text: Arc<str>, node: Option<ActorId> },
     #[says("{me} times out and resends the request “{text}” to all replicas")]
     Retried { text: Arc<str> },
     /// The client accepts a result after `replies` matching replies.
@@ -143,9 +143,9 @@ pub enum Fact {
         1 => "a single reply".to_owned(),
         many => format!("{many} matching replies"),
     })]
-    #[values(text, response.trace_text(), replies)]
+    #[values(text, response.summary(), replies)]
     #[matters]
-    Answered {
+    ResponseReceived {
         text: Arc<str>,
         response: Response,
         /// The number that the client gave the request (PBFT's timestamp), or `None` for a read that replicas answered without
@@ -156,7 +156,7 @@ pub enum Fact {
     /// The client has received conflicting replies to one request. `node` sent the reply that revealed the conflict.
     #[says("{me} receives a conflicting reply from {node} to its request “{text}”")]
     #[matters]
-    Differ { text: Arc<str>, node: ActorId },
+    ConflictingReply { text: Arc<str>, node: ActorId },
     #[says("{me} gives up on the request “{text}” without knowing whether it took effect")]
     #[matters]
     GaveUp { text: Arc<str> },

@@ -190,7 +190,7 @@ impl Keyring {
     }
 
     fn sign(&self, signer: ActorId, statement: &SignedStatement) -> Signature {
-        if self.scheme == SignatureScheme::SimulatedEd25519 {
+        if self.scheme == SignatureScheme::Tags {
             return Signature::Tag(keyed_hash(signer, statement));
         }
         if self.scheme == SignatureScheme::MlDsa44 && self.simulates_ml_dsa {
@@ -252,9 +252,9 @@ impl Keyring {
     /// detect forgeries that they cannot. A quantum attacker recovers an Ed25519 key's secret scalar but not its nonce seed, so
     /// its forgery is valid but differs from the owner's signature.
     pub fn was_really_signed_by(&self, by: ActorId, signed: &SignedStatement, signature: &Signature) -> bool {
-        use SignatureScheme::{Ed25519, ForgeableKeyedHash};
+        use SignatureScheme::{Ed25519, Keyed};
         match signature.scheme() {
-            ForgeableKeyedHash => false,
+            Keyed => false,
             Ed25519 if self.scheme == Ed25519 => *signature == self.sign(by, signed),
             Ed25519 => *signature == sign_uncached(by, Ed25519, signed),
             _ => self.is_cryptographically_valid(by, signed, signature),
@@ -274,7 +274,7 @@ mod tests {
         let statement = SignedStatement([1, 2, 3, 4, 5, 6, 7, 8]);
         for scheme in [
             SignatureScheme::Ed25519,
-            SignatureScheme::SimulatedEd25519,
+            SignatureScheme::Tags,
             SignatureScheme::MlDsa44,
             SignatureScheme::SlhDsa128s,
         ] {
@@ -314,13 +314,11 @@ mod tests {
     fn other_schemes_are_accepted_only_with_a_pothole() {
         let statement = SignedStatement([3; 8]);
         let forged = KeyPair::derive(N1, SignatureScheme::Ed25519).sign(&statement, 1);
-        let keyed = KeyPair::derive(N1, SignatureScheme::ForgeableKeyedHash).sign(&statement, 0);
+        let keyed = KeyPair::derive(N1, SignatureScheme::Keyed).sign(&statement, 0);
         let takes = |keys: Keyring| {
             (keys.accepts_signature(N1, &statement, &forged), keys.accepts_signature(N1, &statement, &keyed))
         };
-        for scheme in
-            [SignatureScheme::SimulatedEd25519, SignatureScheme::MlDsa44, SignatureScheme::SlhDsa128s]
-        {
+        for scheme in [SignatureScheme::Tags, SignatureScheme::MlDsa44, SignatureScheme::SlhDsa128s] {
             assert_eq!(takes(Keyring::new(scheme)), (false, false), "{scheme:?}");
             assert_eq!(
                 takes(Keyring::new(scheme).with_other_schemes_accepted(true, false)),

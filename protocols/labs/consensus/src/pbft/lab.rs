@@ -44,9 +44,9 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with_max_drift_ppb(MAX_CLOCK_DRIFT_PPB).with(&[
         FaultClass::Lies { limit: settings.f },
         // End views early, sometimes so that only one backup receives the primary's last messages.
-        FaultClass::Verb("cut @primary for 900ms"),
-        FaultClass::Verb("cut @primary {node} for 900ms"),
-        FaultClass::Verb("cut {node} for 3s"),
+        FaultClass::Verb { text: "partition @primary for 900ms", stream: 0x5213_be35_165c_e681 },
+        FaultClass::Verb { text: "partition @primary {node} for 900ms", stream: 0xbf1a_063e_ee8f_159f },
+        FaultClass::Verb { text: "partition {node} for 3s", stream: 0xcfb4_72b3_d0bd_ea73 },
     ])
 }
 
@@ -63,8 +63,13 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
 /// Progress needs 2f+1 connected replicas, whatever happens to the other f. With f = 1, any majority of the nodes is enough.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let (step, queue) = step_and_queue_times(settings);
-    let view_changes = settings.patience_max * u64::from(settings.f + 1);
-    let within = view_changes + settings.timeout + settings.status * 6 + step * 10 + queue + settings.think;
+    let view_changes = settings.view_change_timeout_max * u64::from(settings.f + 1);
+    let within = view_changes
+        + settings.timeout
+        + settings.status_interval * 6
+        + step * 10
+        + queue
+        + settings.think_time;
     let tolerated = fault_model(settings);
     let mut claims = vec![GuaranteeClaim::always("linearizable", &tolerated)];
     if progress_relations(settings).iter().all(Relation::holds) {
@@ -84,15 +89,15 @@ fn progress_relations(settings: &Settings) -> [Relation; 2] {
     [
         Relation::at_least(
             "client_deadline",
-            settings.give_up,
+            settings.client_deadline,
             "timeout plus the longest response time",
             settings.timeout + step * 6 + queue,
         ),
         Relation::at_least(
             "view_change_timeout_max",
-            settings.patience_max,
+            settings.view_change_timeout_max,
             "the time for a view change",
-            step * 10 + settings.status * 2,
+            step * 10 + settings.status_interval * 2,
         ),
     ]
 }
@@ -101,7 +106,7 @@ fn progress_relations(settings: &Settings) -> [Relation; 2] {
 fn step_and_queue_times(settings: &Settings) -> (Span, Span) {
     // A request puts up to five signed statements on a link: itself, a pre-prepare, a prepare, a commit and a checkpoint.
     let link = settings.transmission_time(5 * u64::from(settings.clients));
-    let step = settings.latency_max + settings.sync_max + settings.work * 20 + link;
+    let step = settings.latency_max + settings.sync_max + settings.processing_time * 20 + link;
     // While the window is full, requests wait for a checkpoint, which takes four sequential messages.
     let queue = step * 4 * (u64::from(settings.clients) / settings.checkpoint_every);
     (step, queue)
@@ -119,8 +124,15 @@ mod tests {
             parameters.assign(set).unwrap();
             claimed_guarantees(&Settings::of(&parameters)).iter().any(|claim| claim.guarantee == "progress")
         };
-        assert!(claimed("f=2") && claimed("latency_max=100ms") && claimed("patience=20ms"));
-        assert!(!claimed("latency_max=200ms") && !claimed("patience_max=300ms") && !claimed("sync_max=1s"));
-        assert!(claimed("give_up=750ms") && !claimed("give_up=700ms"), "500 ms, then six steps of 38.4 ms");
+        assert!(claimed("f=2") && claimed("latency_max=100ms") && claimed("view_change_timeout=20ms"));
+        assert!(
+            !claimed("latency_max=200ms")
+                && !claimed("view_change_timeout_max=300ms")
+                && !claimed("sync_max=1s")
+        );
+        assert!(
+            claimed("client_deadline=750ms") && !claimed("client_deadline=700ms"),
+            "500 ms, then six steps of 38.4 ms"
+        );
     }
 }

@@ -80,17 +80,12 @@ pub enum Actor {
 pub enum Timer {
     /// The view-change timer. It fires if a request does not execute, or a requested view does not start, in time.
     #[shown]
-    #[named("suspect")]
     ViewChange,
     /// Fires when a replica that is missing messages should report its status.
-    #[named("status")]
-    ReportStatus,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Status,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(

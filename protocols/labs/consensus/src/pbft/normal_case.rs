@@ -172,7 +172,7 @@ impl Replica {
             order.proposed.insert(client, request.timestamp);
         }
         let lapse = describe_unpersisted_vote(context);
-        let censors = context.byzantine_behaviour() == Some("ignore");
+        let censors = context.byzantine_behaviour() == Some("censor");
         context.rule("pre-prepare", || {
             let censorship = if censors { ", while it ignores another client's requests" } else { "" };
             let label = request.operation.label();
@@ -440,7 +440,7 @@ impl Replica {
                 self.reply(&request, response, None, context);
             }
             let potholes = context.settings().potholes;
-            if potholes.any_progress_calms
+            if potholes.timer_reset_by_any_request
                 && let Some(timed) = self.timed_request_arrival_number.take()
                 && !self.durable_state.changing
                 && let Some(waiting) = self.pending_requests.values().find(|it| it.place == timed)
@@ -485,7 +485,7 @@ impl Replica {
     /// again.
     pub(super) fn reset_view_change_backoff(&mut self, context: &Context<'_>) {
         self.has_executed_since_view_change = true;
-        self.view_change_timeout = context.settings().patience;
+        self.view_change_timeout = context.settings().view_change_timeout;
     }
 
     /// Starts or stops a backup's view-change timer (section 4.4). The timer runs for the oldest pending request and restarts

@@ -121,7 +121,7 @@ impl Replica {
             next_request_arrival_number: 0,
             timed_request_arrival_number: None,
             view_change_by_sender: SortedMap::new(),
-            view_change_timeout: context.settings().patience,
+            view_change_timeout: context.settings().view_change_timeout,
             has_executed_since_view_change: true,
             state_transfer_peer_cursor: 0,
             progress_at_status_timer_start: None,
@@ -168,9 +168,9 @@ impl Replica {
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
-        context.simulate_processing_time(context.settings().work);
+        context.simulate_processing_time(context.settings().processing_time);
         // The user may have raised the timeout during the run.
-        self.view_change_timeout = self.view_change_timeout.max(context.settings().patience);
+        self.view_change_timeout = self.view_change_timeout.max(context.settings().view_change_timeout);
         self.is_outside_replica_group = !context.settings().is_member(self.id);
         if self.is_outside_replica_group {
             if let Event::LabCommand { verb, .. } = &event {
@@ -182,7 +182,7 @@ impl Replica {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(Timer::ViewChange) => self.on_view_change_timeout(context),
-            Event::Timer(Timer::ReportStatus) => self.on_status_timer(context),
+            Event::Timer(Timer::Status) => self.on_status_timer(context),
             Event::LabCommand { verb, .. } if &*verb == "suspect" => self.on_suspect_primary_command(context),
             Event::Timer(_) | Event::LabCommand { .. } => {}
             Event::Synced(id) => self.on_synced(id, context),
@@ -256,8 +256,8 @@ impl Replica {
         if vote.signature.scheme() != context.settings().signers.scheme() {
             context.rule("verify", || {
                 let algorithm = match vote.signature.scheme() {
-                    SignatureScheme::ForgeableKeyedHash => "a keyed hash, which anyone can compute",
-                    SignatureScheme::Ed25519 | SignatureScheme::SimulatedEd25519 => "Ed25519",
+                    SignatureScheme::Keyed => "a keyed hash, which anyone can compute",
+                    SignatureScheme::Ed25519 | SignatureScheme::Tags => "Ed25519",
                     _ => "another algorithm",
                 };
                 format!(
@@ -284,7 +284,7 @@ impl Replica {
                 )
             });
         }
-        context.report_fact(Fact::Refused { what: reason, from, named: claimed_signer });
+        context.report_fact(Fact::Rejected { what: reason, from, named: claimed_signer });
     }
 
     /// Stores a PREPARE or COMMIT vote. It replaces the sender's earlier vote for the same phase and sequence number only if it

@@ -12,8 +12,7 @@ pub const MAX_CLOCK_DRIFT_PPB: i64 = 100_000_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum ReadMode {
     /// Reads go through all three phases, like writes.
-    #[named("ordered")]
-    ThroughConsensus,
+    Ordered,
     /// Replicas answer reads without ordering them, and the client waits for 2f+1 matching replies (section 5.1).
     Direct,
 }
@@ -29,13 +28,13 @@ pub struct Settings {
     /// How long a backup waits for a pending request to execute before it starts a view change. The timeout doubles after
     /// each failed view change.
     #[span(400ms, 5ms..=60s)]
-    pub patience: Span,
+    pub view_change_timeout: Span,
     /// The upper limit for the view-change timeout as it doubles.
     #[span(1600ms, 5ms..=600s)]
-    pub patience_max: Span,
+    pub view_change_timeout_max: Span,
     /// How often a replica that is missing messages reports its progress, so that other replicas can retransmit them.
     #[span(150ms, 2ms..=60s)]
-    pub status: Span,
+    pub status_interval: Span,
     /// The number of requests between checkpoints. The log before a stable checkpoint is discarded.
     #[count(10, 1..=1_000, "requests")]
     pub checkpoint_every: u64,
@@ -64,14 +63,14 @@ pub struct Settings {
     #[common(8ms)]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     /// The number of keys that the background load uses. With a single key, that key is the shopping list.
     #[count(1, 1..=16, "keys")]
     pub keys: u16,
     #[common(200ms)]
-    pub think: Span,
+    pub think_time: Span,
     #[common]
     pub reads_share: u64,
     /// The share of background requests that are compare-and-set operations.
@@ -81,7 +80,7 @@ pub struct Settings {
     #[span(500ms, 5ms..=60s)]
     pub timeout: Span,
     #[common]
-    pub give_up: Span,
+    pub client_deadline: Span,
     /// The keys with which all actors sign and verify.
     #[derived]
     pub signers: Keyring,
@@ -103,10 +102,10 @@ pub struct Potholes {
         "Quorums of f+1 instead of 2f+1",
         "linearizable",
         Invariant::Agreement,
-        Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
-        Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsWereExecuted
+        Invariant::UniquePrepare,
+        Invariant::ViewChangeSafety,
+        Invariant::CheckpointAgreement,
+        Invariant::CorrectResults
     )]
     pub weak_quorums: bool,
     /// The last replica is excluded, so only 3f replicas try to tolerate f faults, with quorums of 2f.
@@ -115,10 +114,10 @@ pub struct Potholes {
         "linearizable",
         "progress",
         Invariant::Agreement,
-        Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
-        Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsWereExecuted
+        Invariant::UniquePrepare,
+        Invariant::ViewChangeSafety,
+        Invariant::CheckpointAgreement,
+        Invariant::CorrectResults
     )]
     pub three_f: bool,
     /// Replicas do not verify the signatures on relayed votes, so one Byzantine replica can vote for all the others.
@@ -127,11 +126,11 @@ pub struct Potholes {
         "linearizable",
         "progress",
         Invariant::Agreement,
-        Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
-        Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsWereExecuted,
-        Invariant::VotesAreAuthentic
+        Invariant::UniquePrepare,
+        Invariant::ViewChangeSafety,
+        Invariant::CheckpointAgreement,
+        Invariant::CorrectResults,
+        Invariant::Authenticity
     )]
     pub unsigned_relay: bool,
     /// Replicas execute a request as soon as it is prepared, skipping the commit phase.
@@ -139,9 +138,9 @@ pub struct Potholes {
         "No commit phase",
         "linearizable",
         Invariant::Agreement,
-        Invariant::NewViewKeepsExecutedRequests,
-        Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsWereExecuted
+        Invariant::ViewChangeSafety,
+        Invariant::CheckpointAgreement,
+        Invariant::CorrectResults
     )]
     pub execute_on_prepare: bool,
     /// Backups accept a NEW-VIEW message without checking that its pre-prepares follow from its certificates.
@@ -149,10 +148,10 @@ pub struct Potholes {
         "New view not verified",
         "linearizable",
         Invariant::Agreement,
-        Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
-        Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsWereExecuted
+        Invariant::UniquePrepare,
+        Invariant::ViewChangeSafety,
+        Invariant::CheckpointAgreement,
+        Invariant::CorrectResults
     )]
     pub unchecked_new_view: bool,
     /// A lagging replica installs another replica's state without a proof from 2f+1 replicas.
@@ -160,22 +159,22 @@ pub struct Potholes {
         "State transfer not verified",
         "linearizable",
         "progress",
-        Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsWereExecuted
+        Invariant::CheckpointAgreement,
+        Invariant::CorrectResults
     )]
     pub unproven_state: bool,
     /// A client accepts the first reply instead of waiting for f+1 matching replies.
-    #[breaks("Client trusts the first reply", "linearizable", Invariant::AcceptedResultsWereExecuted)]
+    #[breaks("Client trusts the first reply", "linearizable", Invariant::CorrectResults)]
     pub first_reply: bool,
     /// Replicas keep their votes only in memory, so they forget them in a crash.
     #[breaks(
         "Votes not persisted",
         "linearizable",
         Invariant::Agreement,
-        Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
-        Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsWereExecuted
+        Invariant::UniquePrepare,
+        Invariant::ViewChangeSafety,
+        Invariant::CheckpointAgreement,
+        Invariant::CorrectResults
     )]
     pub votes_not_persisted: bool,
     /// Clients accept f+1 matching replies to a direct read instead of 2f+1. To expose the bug, clients read often.
@@ -184,7 +183,7 @@ pub struct Potholes {
     /// A backup resets its view-change timer whenever any request executes, so the primary can starve one client. To expose
     /// the bug, clients send requests often.
     #[breaks("Any request resets the view-change timer", "progress")]
-    pub any_progress_calms: bool,
+    pub timer_reset_by_any_request: bool,
     /// Timeouts do not allow for the time needed to transmit large messages over slow links. Unless bandwidth is set, each
     /// link carries 50 votes per second.
     #[breaks("Timeouts ignore message size", "progress")]
@@ -196,11 +195,11 @@ pub struct Potholes {
         "linearizable",
         "progress",
         Invariant::Agreement,
-        Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
-        Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsWereExecuted,
-        Invariant::VotesAreAuthentic
+        Invariant::UniquePrepare,
+        Invariant::ViewChangeSafety,
+        Invariant::CheckpointAgreement,
+        Invariant::CorrectResults,
+        Invariant::Authenticity
     )]
     pub old_scheme_accepted: bool,
     /// Replicas verify a message with whichever algorithm it names. An attacker can name a keyed hash, whose key is then
@@ -210,11 +209,11 @@ pub struct Potholes {
         "linearizable",
         "progress",
         Invariant::Agreement,
-        Invariant::OnePreparedRequestPerSlot,
-        Invariant::NewViewKeepsExecutedRequests,
-        Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsWereExecuted,
-        Invariant::VotesAreAuthentic
+        Invariant::UniquePrepare,
+        Invariant::ViewChangeSafety,
+        Invariant::CheckpointAgreement,
+        Invariant::CorrectResults,
+        Invariant::Authenticity
     )]
     pub scheme_from_message: bool,
     /// Replicas count distinct signatures instead of distinct signers, so one replica can form a quorum by signing
@@ -223,8 +222,8 @@ pub struct Potholes {
         "Count signatures instead of signers",
         "linearizable",
         "progress",
-        Invariant::CheckpointStatesMatch,
-        Invariant::AcceptedResultsWereExecuted,
+        Invariant::CheckpointAgreement,
+        Invariant::CorrectResults,
         Invariant::OneVotePerReplica
     )]
     pub count_signatures: bool,
@@ -247,7 +246,7 @@ impl Settings {
         settings.signers = Keyring::new(settings.signatures)
             .with_other_schemes_accepted(potholes.old_scheme_accepted, potholes.scheme_from_message);
         settings.signers.simulates_ml_dsa = !settings.real_ml_dsa;
-        settings.patience_max = settings.patience_max.max(settings.patience);
+        settings.view_change_timeout_max = settings.view_change_timeout_max.max(settings.view_change_timeout);
         // A window smaller than the checkpoint interval would stall the protocol forever.
         settings.window = settings.window.max(settings.checkpoint_every);
         settings.link = match settings.bandwidth {
@@ -256,16 +255,16 @@ impl Settings {
         };
         // A status message may be answered with a NEW-VIEW, so the interval must allow for transmitting one.
         let (change, all) = settings.max_view_change_transmission_times();
-        settings.patience = settings.patience + change * 2;
-        settings.patience_max = settings.patience_max + all * 3;
-        settings.status = settings.status + all;
+        settings.view_change_timeout = settings.view_change_timeout + change * 2;
+        settings.view_change_timeout_max = settings.view_change_timeout_max + all * 3;
+        settings.status_interval = settings.status_interval + all;
         if potholes.weak_reads {
             settings.reads = ReadMode::Direct;
             settings.reads_share = settings.reads_share.max(60);
         }
         // A primary can starve one client only while the other clients keep sending requests.
-        if potholes.weak_reads || potholes.any_progress_calms {
-            settings.think = settings.think.min(Span::millis(60));
+        if potholes.weak_reads || potholes.timer_reset_by_any_request {
+            settings.think_time = settings.think_time.min(Span::millis(60));
         }
         settings
     }

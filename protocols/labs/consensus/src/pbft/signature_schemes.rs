@@ -27,8 +27,7 @@ pub enum SignatureScheme {
     #[default]
     Ed25519,
     /// A fast stand-in for Ed25519 that counts as the same size: a keyed hash that no code computes for another actor.
-    #[named("tags")]
-    SimulatedEd25519,
+    Tags,
     #[named("ml-dsa-44")]
     MlDsa44,
     #[named("ml-dsa-65")]
@@ -37,15 +36,14 @@ pub enum SignatureScheme {
     SlhDsa128s,
     /// A keyed hash whose key is the signer's public key, so anyone can forge it. Only the `relabel` lie uses it.
     #[hidden]
-    #[named("keyed")]
-    ForgeableKeyedHash,
+    Keyed,
 }
 
 impl SignatureScheme {
     /// The size of a signature, in bytes.
     pub const fn signature_size_bytes(self) -> u32 {
         match self {
-            Self::Ed25519 | Self::SimulatedEd25519 | Self::ForgeableKeyedHash => 64,
+            Self::Ed25519 | Self::Tags | Self::Keyed => 64,
             Self::MlDsa44 => 2_420,
             Self::MlDsa65 => 3_309,
             Self::SlhDsa128s => 7_856,
@@ -105,7 +103,7 @@ impl Signature {
     pub fn scheme(&self) -> SignatureScheme {
         match self {
             Signature::Ed25519(_) => SignatureScheme::Ed25519,
-            Signature::Tag(_) => SignatureScheme::SimulatedEd25519,
+            Signature::Tag(_) => SignatureScheme::Tags,
             Signature::MlDsa44(_) => SignatureScheme::MlDsa44,
             Signature::Played(scheme, _) => *scheme,
         }
@@ -128,7 +126,7 @@ fn simulated_signature(
     salt: u64,
 ) -> Signature {
     let hash = keyed_hash(signer, statement);
-    if scheme == SignatureScheme::SimulatedEd25519 && salt == 0 {
+    if scheme == SignatureScheme::Tags && salt == 0 {
         return Signature::Tag(hash);
     }
     Signature::Played(scheme, [salt, finalize_hash(mix_u64(mix_u64(hash, scheme as u64), salt))])
@@ -189,7 +187,7 @@ impl KeyPair {
                 key.verify(&statement.to_bytes(), &long.bytes)
             }
             (KeyPair::Simulated(owner, scheme), Signature::Tag(word)) => {
-                *scheme == SignatureScheme::SimulatedEd25519 && *word == keyed_hash(*owner, statement)
+                *scheme == SignatureScheme::Tags && *word == keyed_hash(*owner, statement)
             }
             (KeyPair::Simulated(owner, scheme), Signature::Played(_, [salt, _])) => {
                 *signature == simulated_signature(*owner, *scheme, statement, *salt)
@@ -207,7 +205,7 @@ mod tests {
     const N2: ActorId = ActorId::node(2);
     const ALL: [SignatureScheme; 5] = [
         SignatureScheme::Ed25519,
-        SignatureScheme::SimulatedEd25519,
+        SignatureScheme::Tags,
         SignatureScheme::MlDsa44,
         SignatureScheme::MlDsa65,
         SignatureScheme::SlhDsa128s,

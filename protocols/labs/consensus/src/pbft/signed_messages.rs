@@ -152,7 +152,9 @@ impl Request {
         hasher.update_text(operation.key());
         match operation {
             Operation::Get { .. } => {}
-            Operation::Put { value, .. } | Operation::Append { value, .. } => hasher.update_text(value),
+            Operation::Put { value, .. } | Operation::AppendRequest { value, .. } => {
+                hasher.update_text(value)
+            }
             Operation::Cas { from, to, .. } => {
                 hasher.update_u64(u64::from(from.is_some()));
                 hasher.update_text(from.as_deref().unwrap_or_default());

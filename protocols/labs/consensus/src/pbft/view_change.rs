@@ -86,7 +86,8 @@ impl Replica {
             });
         }
         if !std::mem::take(&mut self.has_executed_since_view_change) {
-            self.view_change_timeout = (self.view_change_timeout * 2).min(context.settings().patience_max);
+            self.view_change_timeout =
+                (self.view_change_timeout * 2).min(context.settings().view_change_timeout_max);
         }
         self.persist(DiskRecord::Change(view), context);
         self.role = Role::Changing;

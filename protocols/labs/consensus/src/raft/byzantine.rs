@@ -7,7 +7,7 @@
 //! | lie | what the node does |
 //! |-|-|
 //! | `equivocate` | sends odd-numbered nodes forged values instead of those that clients wrote |
-//! | `swap` | sends those forged values to all of its targets |
+//! | `forge-entries` | sends those forged values to all of its targets |
 //! | `vote-twice` | grants every request for a vote |
 //! | `higher-term` | claims a term far above its real one |
 //! | `silent` | sends nothing |
@@ -17,7 +17,7 @@ use crate::store::{ClientCommand, Operation};
 use sim::prelude::*;
 
 pub(super) const BYZANTINE_BEHAVIOURS: &[&str] =
-    &["equivocate", "swap", "vote-twice", "higher-term", "silent"];
+    &["equivocate", "forge-entries", "vote-twice", "higher-term", "silent"];
 
 /// How much a Byzantine node with the `higher-term` behaviour adds to the term in its outgoing messages.
 const FORGED_TERM_INCREMENT: u64 = 10;
@@ -29,7 +29,7 @@ pub(super) fn tamper_with_message(message: &Message, behaviour: &str, to: ActorI
     let with = |body| Some(Message { term: message.term, body });
     match (behaviour, &message.body) {
         ("equivocate", _) if !(to.is_node() && to.number() % 2 == 1) => None,
-        ("equivocate" | "swap", &AppendEntries { previous, ref entries, committed, round }) => {
+        ("equivocate" | "forge-entries", &AppendEntries { previous, ref entries, committed, round }) => {
             with(AppendEntries {
                 previous,
                 entries: entries.iter().map(forged_entry).collect(),
@@ -60,7 +60,7 @@ fn forged_entry(entry: &Entry) -> Entry {
     let other = |value: &Arc<str>| format!("no-{value}").into();
     let operation = match command.operation.clone() {
         Operation::Put { key, value } => Operation::Put { key, value: other(&value) },
-        Operation::Append { key, value } => Operation::Append { key, value: other(&value) },
+        Operation::AppendRequest { key, value } => Operation::AppendRequest { key, value: other(&value) },
         Operation::Cas { key, from, to } => Operation::Cas { key, from, to: other(&to) },
         Operation::Get { key } => Operation::Get { key },
     };
@@ -93,7 +93,7 @@ mod tests {
         let bent = tamper_with_message(&append(), "equivocate", n3).unwrap();
         assert_eq!((bent.term, bent.label()), (Term(1), "AppendEntries no-milk".to_owned()));
         assert!(tamper_with_message(&append(), "equivocate", ActorId::node(2)).is_none());
-        assert!(tamper_with_message(&append(), "swap", ActorId::node(2)).is_some());
+        assert!(tamper_with_message(&append(), "forge-entries", ActorId::node(2)).is_some());
         let denied = Message { term: Term(4), body: MessageBody::RequestVoteReply { granted: false } };
         assert_eq!(tamper_with_message(&denied, "vote-twice", n3).unwrap().label(), "granted");
         assert_eq!(tamper_with_message(&denied, "higher-term", n3).unwrap().term, Term(14));

@@ -32,7 +32,7 @@ impl RaftClient {
                 client.memory.leader = Some(leader);
                 client.redirect_request(leader, context);
             }
-            None => context.set_timer(Timer::ClientRetry, context.settings().heartbeat),
+            None => context.set_timer(Timer::Retry, context.settings().heartbeat),
         }
     }
 }
@@ -74,7 +74,7 @@ impl Requests for RaftClient {
             });
             context.report_fact(Fact::Retried { text, node });
         } else if !self.leader_search.was_redirected() {
-            context.report_fact(Fact::Asked { text, node });
+            context.report_fact(Fact::RequestSent { text, node });
         }
         let body = MessageBody::Request { sequence: open.number, operation: open.request.operation.clone() };
         context.send(node, Message::new_without_term(body));
@@ -108,9 +108,11 @@ impl Requests for RaftClient {
         let answer = match response {
             Response::Done | Response::Superseded => "ok".into(),
             Response::Value(seen) => format_optional_value(&seen).into(),
-            Response::Mismatch(seen) => format!("no, it holds {}", format_optional_value(&seen)).into(),
+            Response::Mismatch(seen) => {
+                format!("failed, the value is {}", format_optional_value(&seen)).into()
+            }
         };
-        context.report_fact(Fact::Answered { text: open.request.label(), answer, node: from });
+        context.report_fact(Fact::ResponseReceived { text: open.request.label(), answer, node: from });
         client.complete_request(open.id, outcome, output, from, context);
     }
 }
@@ -120,10 +122,10 @@ impl Requests for RaftClient {
 /// Sets the timer for the next random membership change, if the `churn` interval is not zero. Only the first client does so,
 /// because it plays the cluster's operator.
 pub(super) fn schedule_membership_change(context: &mut Context<'_>) {
-    let Span(churn) = context.settings().churn;
+    let Span(churn) = context.settings().membership_churn;
     if context.me() == ActorId::client(1) && churn > 0 {
         let span = Span(churn / 2 + context.new_rng().random_range(0..churn));
-        context.set_timer(Timer::NextMembershipChange, span);
+        context.set_timer(Timer::Reconfigure, span);
     }
 }
 

@@ -1,6 +1,5 @@
 //! The events that nodes and clients report. Monitors, timeline bands, measures and lesson conditions read them.
 
-use super::display::names::DISPLAY_NAMES;
 use super::display::phrases::describe_entry_range;
 use super::{Configuration, EntryId, LogIndex, Term};
 use sim::prelude::*;
@@ -43,9 +42,8 @@ pub enum Fact {
     Follower { term: Term, why: BecameFollowerReason, led: bool },
     #[says("{me} times out waiting for a leader and starts a pre-vote for term {}", term.next())]
     #[role(Role::new(RoleCategory::Candidate, "pre-candidate", term.0))]
-    #[named("precandidate")]
     #[minor]
-    PreCandidate { term: Term },
+    Precandidate { term: Term },
     /// The node has started an election for `term`. `transfer` is true if the leader asked it to, as part of a leadership
     /// transfer.
     #[says("{me} starts an election for term {term}{}", if *transfer { " at the leader's request" } else { "" })]
@@ -123,7 +121,7 @@ pub enum Fact {
     Removed { node: ActorId },
     #[says("{me} brings {node}'s log up to date before making it a voter")]
     CatchingUp { node: ActorId },
-    #[says("{me} {}", describe_admin_command_refusal(reason))]
+    #[says("{me} {}", reason)]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("{me} starts to transfer leadership to {to}")]
@@ -158,12 +156,12 @@ pub enum Fact {
     #[values(last.index)]
     Recovered { last: EntryId, torn: bool },
     #[says("{me} sends the request “{text}” to {node}")]
-    Asked { text: Arc<str>, node: ActorId },
+    RequestSent { text: Arc<str>, node: ActorId },
     #[says("{me} retries the request “{text}”, sending it to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{node} responds to {me}'s request “{text}” with {}", quote_client_result(&DISPLAY_NAMES.reword(answer)))]
+    #[says("{node} responds to {me}'s request “{text}” with {}", quote_client_result(&answer))]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
+    ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId },
     /// The client was told that `node` is not the leader. `text` is the label of its request, and `leader` is the node suggested
     /// instead, if any.
     #[says("{node} {}", match leader {
@@ -180,12 +178,6 @@ pub enum Fact {
     #[says("{me} gives up on the request “{text}” without knowing whether it took effect")]
     #[matters]
     GaveUp { text: Arc<str> },
-}
-
-/// Rewords the reason why an operator command was refused for display, as in "cannot add n5, because …". `reason` has the wording
-/// recorded in the trace, which cannot change because it is part of the trace's hash.
-pub(super) fn describe_admin_command_refusal(reason: &str) -> String {
-    DISPLAY_NAMES.reword(reason).into_owned()
 }
 
 /// Returns a phrase saying that a node responds to a read from `client`. `text` is the read as recorded in the trace, in the form

@@ -39,13 +39,13 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 /// The faults that Raft is expected to tolerate. Random fault injection (chaos) chooses among them.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with_max_drift_ppb(settings.max_drift_ppb()).with(&[
-        FaultClass::Verb("add {node}"),
-        FaultClass::Verb("remove {node}"),
-        FaultClass::Verb("transfer {node}"),
+        FaultClass::Verb { text: "add {node}", stream: 0x253f_f9d6_e52f_420f },
+        FaultClass::Verb { text: "remove {node}", stream: 0x2cd2_cd96_c741_7f3c },
+        FaultClass::Verb { text: "transfer {node}", stream: 0xb12b_f91e_0796_42ee },
         // Force leader changes, sometimes with one other node on the old leader's side. Figure 8 needs several in a row.
-        FaultClass::Verb("cut @leader for 500ms"),
-        FaultClass::Verb("cut @leader {node} for 700ms"),
-        FaultClass::Verb("cut @leader {node} for 1s"),
+        FaultClass::Verb { text: "partition @leader for 500ms", stream: 0xfa42_dce6_b90b_ed37 },
+        FaultClass::Verb { text: "partition @leader {node} for 700ms", stream: 0x2f9c_6775_bb21_0d60 },
+        FaultClass::Verb { text: "partition @leader {node} for 1s", stream: 0xe0bb_8635_98f3_9a29 },
     ])
 }
 
@@ -60,15 +60,17 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
 /// Progress after healing only a majority also needs the quorum check, pre-vote and leader stickiness, so that nodes outside
 /// that majority cannot block or disrupt it. Clients must wait long enough to try every node that is still down.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
-    let Settings { election_max, latency_max, timeout, give_up, .. } = *settings;
-    let within = election_max * 6 + timeout * 2 + settings.think + latency_max * 10;
+    let Settings { election_max, latency_max, timeout, client_deadline, .. } = *settings;
+    let within = election_max * 6 + timeout * 2 + settings.think_time + latency_max * 10;
     let tolerated = fault_model(settings);
     let mut claims = vec![GuaranteeClaim::always("linearizable", &tolerated)];
     let answer = max_response_time(settings);
     let time_to_skip_crashed_nodes = timeout * u64::from(settings.nodes / 2) + answer;
-    if progress_relations(settings).iter().all(Relation::holds) && (settings.prevote || settings.sticky) {
-        let resists_disruption = settings.check_quorum && settings.prevote && settings.sticky;
-        let partial_heal = resists_disruption && give_up >= time_to_skip_crashed_nodes;
+    if progress_relations(settings).iter().all(Relation::holds)
+        && (settings.prevote || settings.leader_stickiness)
+    {
+        let resists_disruption = settings.check_quorum && settings.prevote && settings.leader_stickiness;
+        let partial_heal = resists_disruption && client_deadline >= time_to_skip_crashed_nodes;
         claims.push(GuaranteeClaim::liveness(within, partial_heal, &tolerated));
     }
     claims
@@ -100,11 +102,11 @@ fn progress_relations(settings: &Settings) -> [Relation; 5] {
             "heartbeat",
             settings.heartbeat,
             "the time to process a burst of messages",
-            settings.work * (4 * u64::from(settings.nodes + settings.clients)),
+            settings.processing_time * (4 * u64::from(settings.nodes + settings.clients)),
         ),
         Relation::at_least(
             "client_deadline",
-            settings.give_up,
+            settings.client_deadline,
             "the longest response time",
             max_response_time(settings),
         ),
@@ -115,8 +117,12 @@ fn progress_relations(settings: &Settings) -> [Relation; 5] {
 /// a majority, and the response. If `settings.eager` is off, new entries wait for the next heartbeat, which adds one heartbeat
 /// interval.
 fn max_response_time(settings: &Settings) -> Span {
-    let waits = if settings.eager { Span::ZERO } else { settings.heartbeat };
-    settings.latency_max * 6 + settings.sync_max * 2 + settings.work * 10 + waits + max_fsync_stall(settings)
+    let waits = if settings.eager_replication { Span::ZERO } else { settings.heartbeat };
+    settings.latency_max * 6
+        + settings.sync_max * 2
+        + settings.processing_time * 10
+        + waits
+        + max_fsync_stall(settings)
 }
 
 /// The longest time for which an fsync on a healthy disk can delay a leader's message. It is zero unless `blocking_fsync` is on.
@@ -139,7 +145,14 @@ mod tests {
         assert!(claimed("nodes=5") && claimed("latency_max=100ms"));
         assert!(!claimed("latency_max=200ms") && !claimed("sync_max=400ms") && !claimed("heartbeat=300ms"));
         assert!(!claimed("election_max=160ms"), "all ask at once");
-        assert!(claimed("give_up=200ms") && !claimed("give_up=190ms"), "an answer may take 196.2 ms");
-        assert!(claimed("prevote=off") && claimed("sticky=off") && !claimed("prevote=off sticky=off"));
+        assert!(
+            claimed("client_deadline=200ms") && !claimed("client_deadline=190ms"),
+            "an answer may take 196.2 ms"
+        );
+        assert!(
+            claimed("prevote=off")
+                && claimed("leader_stickiness=off")
+                && !claimed("prevote=off leader_stickiness=off")
+        );
     }
 }

@@ -176,7 +176,7 @@ impl RaftNode {
         }
 
         // Pothole: everything after `prev_log` is deleted, whether it conflicts or not.
-        if context.settings().potholes.prefix_truncates {
+        if context.settings().potholes.always_truncate {
             self.truncate_unconditionally(prev_log, entries, context);
         }
 

@@ -20,17 +20,14 @@ pub struct Message {
 #[bytes(48)]
 pub enum MessageBody {
     /// Asks whether the receiver would vote for the sender in the next term (Ongaro 2014, §9.6).
-    #[named("prevote")]
     #[asks]
     PreVote { last: EntryId },
     /// The response to a `PreVote`. `about` is the term that the pre-vote was for, so that a late response can be ignored.
-    #[named("prevoted")]
     #[says("{}", if *granted { "pre-vote granted" } else { "pre-vote denied" })]
     #[detail("pre-vote {} for term {about}", if *granted { "granted" } else { "denied" })]
     PreVoteReply { about: Term, granted: bool },
     /// RequestVote (§5.2).
     #[asks]
-    #[named("vote")]
     RequestVote {
         /// The paper's lastLogIndex and lastLogTerm: the candidate's last entry.
         last: EntryId,
@@ -38,11 +35,10 @@ pub enum MessageBody {
         transfer: bool,
     },
     /// The response to RequestVote. `granted` is the paper's voteGranted.
-    #[named("voted")]
     #[says("{}", if *granted { "granted" } else { "denied" })]
     RequestVoteReply { granted: bool },
     /// AppendEntries (§5.3). Without entries, it is a heartbeat.
-    #[named(if entries.is_empty() { "heartbeat" } else { "append" })]
+    #[named(if entries.is_empty() { "heartbeat" } else { "append-entries" })]
     #[says("{}", match &entries[..] {
         [] => "heartbeat".to_owned(),
         [one] => format!("AppendEntries {}", one.payload.short_label()),
@@ -67,7 +63,6 @@ pub enum MessageBody {
     #[says("ok")]
     #[detail("success; the follower's log matches up to index {index}")]
     #[routine(*idle)]
-    #[named("matched")]
     AppendEntriesOk {
         index: LogIndex,
         round: u64,
@@ -83,7 +78,6 @@ pub enum MessageBody {
         Some(at) => format!("the follower's entries {first}–{previous} are from term {at}"),
         None => format!("the follower's log ends at index {}", first.previous()),
     })]
-    #[named("refused")]
     AppendEntriesRejected {
         previous: LogIndex,
         /// The term of the follower's conflicting entry at index `previous`, or `None` if the follower's log ends before that
@@ -99,7 +93,6 @@ pub enum MessageBody {
     #[detail("InstallSnapshot up to {}", describe_entry(snapshot.last))]
     #[asks]
     #[bytes(wire_size_bytes(128, snapshot.store.values().count()))]
-    #[named("snapshot")]
     InstallSnapshot { snapshot: Arc<Snapshot>, round: u64 },
     /// Tells the target of a leadership transfer to start an election at once (Ongaro 2014, §3.10).
     #[says("TimeoutNow")]
@@ -107,7 +100,7 @@ pub enum MessageBody {
     #[asks]
     TimeoutNow,
     /// An operator command for the leader (Ongaro 2014, figure 4.1).
-    #[named(verb.name())]
+    #[named(verb.message_kind())]
     #[says("{} {node}", verb.name())]
     #[detail("operator command “{} {node}”", verb.name())]
     #[asks]
@@ -201,6 +194,14 @@ pub enum AdminCommand {
 }
 
 impl AdminCommand {
+    fn message_kind(self) -> &'static str {
+        match self {
+            Self::AddServer => "add-server",
+            Self::RemoveServer => "remove-server",
+            Self::TransferLeadership => "transfer",
+        }
+    }
+
     pub fn name(self) -> &'static str {
         match self {
             AdminCommand::AddServer => "add",
@@ -246,7 +247,7 @@ mod tests {
             append.detail(),
             "AppendEntries with entry 2 of term 1, following entry 1 of term 1; commit index 1"
         );
-        assert_eq!((append.label(), append.kind()), ("AppendEntries no-op".to_owned(), "append"));
+        assert_eq!((append.label(), append.kind()), ("AppendEntries no-op".to_owned(), "append-entries"));
         let vote = Message {
             term: Term(2),
             body: MessageBody::RequestVote { last: EntryId::ZERO, transfer: false },

@@ -139,18 +139,13 @@ pub enum Timer {
     /// Fires when the leader should send heartbeats.
     Heartbeat,
     /// Fires if a leadership transfer takes too long.
-    #[named("transfer")]
-    TransferTimeout,
-    #[named("think")]
-    ClientNextRequest,
+    Transfer,
+    Think,
     /// Fires when the simulated operator should request the next membership change.
     #[load]
-    #[named("operate")]
-    NextMembershipChange,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Reconfigure,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(
@@ -188,7 +183,7 @@ impl Protocol for RaftStore {
 
     fn handle(actor: &mut Actor, event: Event, context: &mut Context<'_>) {
         match (actor, event) {
-            (Actor::Client(_), Event::Timer(Timer::NextMembershipChange)) => {
+            (Actor::Client(_), Event::Timer(Timer::Reconfigure)) => {
                 client::request_membership_change(context)
             }
             (actor, event) => actor.handle(event, context),

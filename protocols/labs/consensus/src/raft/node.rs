@@ -192,7 +192,7 @@ impl RaftNode {
         }
         self.role = Role::Follower { leader: None };
         context.cancel_timer(Timer::Heartbeat);
-        context.cancel_timer(Timer::TransferTimeout); // Extension: leadership transfer.
+        context.cancel_timer(Timer::Transfer); // Extension: leadership transfer.
         context.report_fact(Fact::Follower { term, why: reason, led: was_leader });
         // A running timer keeps running. If every higher term restarted it, a candidate whose log is too old
         // to win could keep the nodes that can win from ever timing out (figure 2, Followers).

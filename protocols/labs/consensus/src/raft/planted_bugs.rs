@@ -13,7 +13,7 @@ use sim::prelude::*;
 
 /// Whether the response to `command` is known before the command is applied.
 pub(super) fn needs_no_result(command: &ClientCommand) -> bool {
-    matches!(command.operation, Operation::Put { .. } | Operation::Append { .. })
+    matches!(command.operation, Operation::Put { .. } | Operation::AppendRequest { .. })
 }
 
 /// `keep_conflicts`: whether the follower keeps its conflicting entry at `index`.
@@ -91,7 +91,7 @@ impl RaftNode {
         self.send(to, reply, context);
     }
 
-    /// `prefix_truncates`: truncates the log where `entries` begin, whatever the terms and the commit index.
+    /// `always_truncate`: truncates the log where `entries` begin, whatever the terms and the commit index.
     /// A delayed request then deletes later entries that this node has already acknowledged.
     pub(super) fn truncate_unconditionally(
         &mut self,

@@ -127,7 +127,7 @@ impl FollowerProgress {
 }
 
 impl RaftNode {
-    /// Whether to send `follower` entries now. With the `eager` setting off, they all wait for a heartbeat.
+    /// Whether to send `follower` entries now. With the `eager_replication` setting off, they all wait for a heartbeat.
     pub(super) fn is_ready_for_entries(&self, follower: ActorId, context: &Context<'_>) -> bool {
         let Role::Leader(leader) = &self.role else { return false };
         let Some(progress) = leader.progress.get(&follower) else { return false };
@@ -137,7 +137,7 @@ impl RaftNode {
             Pipelining => self.last_log_index() >= progress.next_index(),
             ReplicationMode::Snapshot { .. } => false,
         };
-        is_ready && context.settings().eager
+        is_ready && context.settings().eager_replication
     }
 }
 

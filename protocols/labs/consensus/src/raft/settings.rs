@@ -7,11 +7,9 @@ use sim::{ParameterValue, Parameters, Span};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum ReadMode {
     /// ReadIndex: a majority confirms that the leader still leads (Ongaro 2014, §6.4).
-    #[named("index")]
-    ReadIndex,
+    Index,
     /// The leader answers at once while its lease is valid, because no other leader can have been elected (§6.4.1).
-    #[named("lease")]
-    LeaderLease,
+    Lease,
 }
 
 #[derive(Clone, Debug, sim::Settings)]
@@ -44,13 +42,13 @@ pub struct Settings {
     #[common(8ms)]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     /// The maximum number of entries in one AppendEntries message.
     #[count(16, 1..=1000, "entries")]
     pub batch: u64,
     /// The leader replicates new entries immediately instead of waiting for the next heartbeat.
     #[switch(on)]
-    pub eager: bool,
+    pub eager_replication: bool,
     /// The leader sends nothing to its followers, not even heartbeats, while it waits for an fsync. etcd works this way, so a
     /// slow disk on its leader causes elections. When off, the leader keeps sending while it writes.
     #[switch(off)]
@@ -61,7 +59,7 @@ pub struct Settings {
     /// How many entries stay in the log after a snapshot, so that a slightly lagging follower can catch up without the
     /// snapshot.
     #[count(0, 0..=100_000, "entries")]
-    pub trailing: u64,
+    pub trailing_logs: u64,
     /// A node checks whether it could win an election before it increments its term.
     #[switch(on)]
     pub prevote: bool,
@@ -76,7 +74,7 @@ pub struct Settings {
     pub check_quorum: bool,
     /// A node that has recently heard from a leader refuses to vote for other candidates.
     #[switch(on)]
-    pub sticky: bool,
+    pub leader_stickiness: bool,
     /// How the leader confirms its leadership before it answers a read: “index” waits for a majority to acknowledge a
     /// heartbeat (ReadIndex), and “lease” relies on a leader lease.
     #[choice]
@@ -90,7 +88,7 @@ pub struct Settings {
     #[count(1, 1..=16, "keys")]
     pub keys: u16,
     #[common]
-    pub think: Span,
+    pub think_time: Span,
     #[common]
     pub reads_share: u64,
     /// The share of background requests that are compare-and-set operations.
@@ -98,12 +96,12 @@ pub struct Settings {
     pub cas_share: u64,
     /// The average time between membership changes, which an operator requests through the first client. 0s disables them.
     #[span(0s, 0s..=600s)]
-    pub churn: Span,
+    pub membership_churn: Span,
     /// How long a client waits for a response before it retries with another node.
     #[span(500ms, 5ms..=60s)]
     pub timeout: Span,
     #[common]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -111,7 +109,7 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The leader acknowledges a write as soon as the entry is in its own log, without waiting for a majority.
-    #[breaks("Acknowledge before replicating", "linearizable", Invariant::AcknowledgedWriteSurvives)]
+    #[breaks("Acknowledge before replicating", "linearizable", Invariant::Durability)]
     pub ack_before_majority: bool,
     /// A node keeps its current term and vote only in memory, so it forgets them in a crash.
     #[breaks(
@@ -123,7 +121,7 @@ pub struct Potholes {
         Invariant::LogMatching,
         Invariant::LeaderCompleteness,
         Invariant::StateMachineSafety,
-        Invariant::AcknowledgedWriteSurvives
+        Invariant::Durability
     )]
     pub vote_not_persisted: bool,
     /// Nodes acknowledge log entries before the entries are durable on disk.
@@ -132,7 +130,7 @@ pub struct Potholes {
         "linearizable",
         Invariant::LeaderCompleteness,
         Invariant::StateMachineSafety,
-        Invariant::AcknowledgedWriteSurvives
+        Invariant::Durability
     )]
     pub ack_before_fsync: bool,
     /// A leader commits an entry from an earlier term as soon as a majority has it (figure 8 of the Raft paper). To expose
@@ -142,12 +140,12 @@ pub struct Potholes {
         "linearizable",
         Invariant::LeaderCompleteness,
         Invariant::StateMachineSafety,
-        Invariant::AcknowledgedWriteSurvives
+        Invariant::Durability
     )]
     pub commit_old_terms: bool,
     /// A leader answers reads from its local state without confirming that it is still the leader.
     #[breaks("Reads without a leadership check", "linearizable")]
-    pub read_without_asking: bool,
+    pub unconfirmed_reads: bool,
     /// The leader serves reads under a lease that relies on the wall clock and leaves no margin for drift. To expose the
     /// bug, the quorum check is off and clients read often.
     #[breaks("Lease ignores clock drift", "linearizable")]
@@ -163,9 +161,9 @@ pub struct Potholes {
         Invariant::ElectionSafety,
         Invariant::LeaderCompleteness,
         Invariant::StateMachineSafety,
-        Invariant::AcknowledgedWriteSurvives
+        Invariant::Durability
     )]
-    pub unfixed_membership: bool,
+    pub early_reconfiguration: bool,
     /// A follower deletes everything after prevLogIndex whenever it receives entries, even if no entry conflicts.
     #[breaks(
         "Truncate the log without a conflict",
@@ -173,9 +171,9 @@ pub struct Potholes {
         "progress",
         Invariant::LeaderCompleteness,
         Invariant::StateMachineSafety,
-        Invariant::AcknowledgedWriteSurvives
+        Invariant::Durability
     )]
-    pub prefix_truncates: bool,
+    pub always_truncate: bool,
     /// A node votes for a candidate whose log is less up to date than its own.
     #[breaks(
         "Vote without comparing logs",
@@ -185,7 +183,7 @@ pub struct Potholes {
         Invariant::LogMatching,
         Invariant::LeaderCompleteness,
         Invariant::StateMachineSafety,
-        Invariant::AcknowledgedWriteSurvives
+        Invariant::Durability
     )]
     pub vote_ignores_log: bool,
     /// A node votes for a candidate although it has already voted for another in the same term.
@@ -198,7 +196,7 @@ pub struct Potholes {
         Invariant::LogMatching,
         Invariant::LeaderCompleteness,
         Invariant::StateMachineSafety,
-        Invariant::AcknowledgedWriteSurvives
+        Invariant::Durability
     )]
     pub vote_twice: bool,
     /// A node denies its vote unless the candidate's log is strictly more up to date than its own.
@@ -214,7 +212,7 @@ pub struct Potholes {
         Invariant::LogMatching,
         Invariant::LeaderCompleteness,
         Invariant::StateMachineSafety,
-        Invariant::AcknowledgedWriteSurvives
+        Invariant::Durability
     )]
     pub obey_old_terms: bool,
     /// A follower accepts entries without comparing the term of its entry at prevLogIndex.
@@ -226,7 +224,7 @@ pub struct Potholes {
         Invariant::LogMatching,
         Invariant::LeaderCompleteness,
         Invariant::StateMachineSafety,
-        Invariant::AcknowledgedWriteSurvives
+        Invariant::Durability
     )]
     pub skip_consistency_check: bool,
     /// A follower keeps its own entry where the leader sends one from another term.
@@ -238,7 +236,7 @@ pub struct Potholes {
         Invariant::LogMatching,
         Invariant::LeaderCompleteness,
         Invariant::StateMachineSafety,
-        Invariant::AcknowledgedWriteSurvives
+        Invariant::Durability
     )]
     pub keep_conflicts: bool,
     /// A follower rejects entries unless they begin at the very end of its log.
@@ -256,24 +254,24 @@ impl Settings {
         let mut settings = Self::read(parameters);
         let potholes = settings.potholes;
         if potholes.lease_under_drift {
-            settings.reads = ReadMode::LeaderLease;
+            settings.reads = ReadMode::Lease;
             // The quorum check uses the monotonic clock, and would depose the leader before the faulty lease does harm.
             settings.check_quorum = false;
             // The bug shows when clients read often and retry quickly.
-            settings.think = settings.think.min(Span::millis(100));
+            settings.think_time = settings.think_time.min(Span::millis(100));
             settings.timeout = settings.timeout.min(Span::millis(300));
             settings.reads_share = settings.reads_share.max(70);
         }
         // A lease is safe only if followers refuse to vote while it lasts.
-        settings.sticky |= settings.reads == ReadMode::LeaderLease;
+        settings.leader_stickiness |= settings.reads == ReadMode::Lease;
         if potholes.commit_old_terms {
             settings.batch = 1;
         }
-        if potholes.unfixed_membership {
-            settings.churn = settings.churn.max(Span::millis(150));
+        if potholes.early_reconfiguration {
+            settings.membership_churn = settings.membership_churn.max(Span::millis(150));
         }
         // Entries that wait for a heartbeat stay longer on the leader alone, which exposes these bugs.
-        settings.eager &= !potholes.commit_old_terms && !potholes.unfixed_membership;
+        settings.eager_replication &= !potholes.commit_old_terms && !potholes.early_reconfiguration;
         settings
     }
 
@@ -323,7 +321,7 @@ mod tests {
         let mut parameters = Parameters::defaults(Settings::PARAMETERS);
         parameters.assign("lease_under_drift=on").unwrap();
         let settings = Settings::of(&parameters);
-        assert_eq!((settings.reads, settings.sticky), (ReadMode::LeaderLease, true));
+        assert_eq!((settings.reads, settings.leader_stickiness), (ReadMode::Lease, true));
         assert_eq!(settings.lease_duration(), settings.election_min);
     }
 }

@@ -65,7 +65,7 @@ impl Requests for JobClient {
             open.node = self.pick_live_member(Some(open.node), context);
         }
         let node = open.node;
-        context.report_fact(if is_retry { Fact::Retried { node } } else { Fact::Asked { node } });
+        context.report_fact(if is_retry { Fact::Retried { node } } else { Fact::RequestSent { node } });
         context.rule("job", || match is_retry {
             true => format!("retries its job at {node} after a timeout"),
             false => format!("sends its job to {node}"),
@@ -75,14 +75,14 @@ impl Requests for JobClient {
     }
 
     fn gave_up(&mut self, _: &PendingJob, context: &mut Context<'_>) {
-        context.report_fact(Fact::ClientGaveUp);
+        context.report_fact(Fact::GaveUp);
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Done { number, alive } = message else { return };
         let Some(open) = client.take_request_for_response(number, context) else { return };
         client.memory.live_members = alive;
-        context.report_fact(Fact::Answered { node: from });
+        context.report_fact(Fact::ResponseReceived { node: from });
         client.complete_request(open.id, OperationOutcome::Ok, None, from, context);
     }
 }

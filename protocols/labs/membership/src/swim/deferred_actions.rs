@@ -7,13 +7,13 @@ use sim::ids::ActorId;
 impl Member {
     /// Performs `action` after a disk write has become durable, or at once if it need not wait. Answering a client and adopting
     /// an incarnation number always wait. Messages to other members wait only with the `check_disk` setting or while a new
-    /// incarnation number is being persisted, and never with the injected bug `ack_without_work`.
+    /// incarnation number is being persisted, and never with the injected bug `ping_as_health_check`.
     pub(super) fn defer_until_synced(&mut self, action: DeferredAction, context: &mut Context<'_>) {
         let settings = context.settings();
         let waits = (settings.check_disk || self.pending_incarnation.is_some())
-            && !settings.potholes.ack_without_work;
+            && !settings.potholes.ping_as_health_check;
         if let SendAck { to, .. } = action {
-            let vouches_for_disk = settings.potholes.ack_without_work;
+            let vouches_for_disk = settings.potholes.ping_as_health_check;
             context.rule("ping", || {
                 if waits {
                     return format!("waits for a disk write before it acknowledges {to}'s ping");
@@ -63,13 +63,13 @@ impl Member {
             }
             ReplyToReconnect { to } => context.send(to, Message::Alive { news: self.membership_list(me) }),
             SendHeartbeats => {
-                let calls_all = !context.settings().potholes.never_call_the_dead;
+                let calls_all = !context.settings().potholes.no_reconnect;
                 context.rule("heartbeat", || {
                     let except = if calls_all { "" } else { " that it does not consider dead" };
                     format!("sends a heartbeat to every other member{except}")
                 });
                 let others = self.membership.keys().filter(|id| calls_all || !self.considers_dead(**id));
-                others.for_each(|id| context.send(*id, Message::Beat { number: self.incarnation }));
+                others.for_each(|id| context.send(*id, Message::Heartbeat { number: self.incarnation }));
             }
             FinishJob { client, request_number: number } => {
                 context.report_fact(Fact::Works { client, number });

@@ -18,7 +18,7 @@ pub enum Fact {
     /// is the highest suspicion level that the φ accrual failure detector gives any of them.
     #[says("{me} starts a protocol period and considers {} alive", sim::kit::pluralize(*alive, "member"))]
     #[minor]
-    Looks { alive: u64, phi: u64 },
+    PeriodStarts { alive: u64, phi: u64 },
     #[says("{me} pings {about}")]
     #[minor]
     Pings { about: ActorId },
@@ -26,21 +26,21 @@ pub enum Fact {
     #[says("{me} notices that it was paused, so it does not suspect the members that seemed silent")]
     #[values()]
     #[matters]
-    Slept { late: Span },
+    PauseDetected { late: Span },
     #[says("{me} gets no ack from {about} and asks other members to ping it")]
-    AsksOthers { about: ActorId },
+    ProbesIndirectly { about: ActorId },
     /// An ack arrived in time. `helped` is true if it came through an indirect probe.
     #[says("{me} receives an ack from {about}{}", if *helped { " through another member" } else { "" })]
     #[values(about)]
     #[minor]
-    Reaches { about: ActorId, helped: bool },
+    AckReceived { about: ActorId, helped: bool },
     #[says("{me} suspects {about}, because its probe was not acknowledged in time")]
     #[matters]
     Suspects { about: ActorId, number: u64 },
     /// This member declares `about` dead, because its own timeout for it has expired.
     #[says("{me} declares {about} dead after a timeout")]
     #[matters]
-    Buries { about: ActorId, number: u64 },
+    DeclaresDead { about: ActorId, number: u64 },
     #[says("{me} learns that {about} is suspected")]
     HearsSuspect { about: ActorId, number: u64 },
     #[says("{me} learns that {about} has been declared dead")]
@@ -74,18 +74,16 @@ pub enum Fact {
     Works { client: ActorId, number: u64 },
     #[says("{me} gets a disk error and drops the work that was waiting for the disk")]
     #[values()]
-    #[named("disk-fails")]
-    DiskErrorOccurred,
+    DiskFails,
     #[says("{me} sends a job to {node}")]
-    Asked { node: ActorId },
+    RequestSent { node: ActorId },
     #[says("{me} times out and resends its job to {node}")]
     Retried { node: ActorId },
     #[says("{me} receives the result of its job from {node}")]
     #[matters]
-    Answered { node: ActorId },
+    ResponseReceived { node: ActorId },
     #[says("{me} gives up on its job without knowing whether it ran")]
     #[values()]
     #[matters]
-    #[named("gave-up")]
-    ClientGaveUp,
+    GaveUp,
 }

@@ -26,10 +26,10 @@ sim::figures! {
 /// percentage of failed probes as y. Suspicions never expire in this run.
 fn measure_probe_failure_rate(indirect_probes: u32) -> Vec<CurvePoint> {
     let measures = Experiment::new(&super::LAB)
-        .set(&format!("load=off suspicion=1000 suspicion_min=1000 helpers={indirect_probes}"))
+        .set(&format!("load=off suspicion_max=1000 suspicion_min=1000 indirect_probes={indirect_probes}"))
         .command("0s link all loss 10%")
         .measure(Span::secs(420), measure);
-    vec![(0, f64::from(indirect_probes), measures.unanswered)]
+    vec![(0, f64::from(indirect_probes), measures.failed_probes)]
 }
 
 #[cfg(test)]

@@ -67,7 +67,7 @@ impl Member {
         if member == context.me() {
             return self.on_update_about_self(update, context);
         }
-        let (period, ignores) = (self.completed_periods, context.settings().potholes.old_news_revives);
+        let (period, ignores) = (self.completed_periods, context.settings().potholes.stale_gossip_revives);
         let Some(belief) = self.membership.get_mut(&member) else { return };
         let (before, known) = (belief.word, belief.to_update(member));
         if (before, word) == (Dead, Dead) && number > belief.number {
@@ -123,7 +123,7 @@ impl Member {
         if update.word == Alive || update.number < newest {
             return;
         }
-        if update.number > newest && context.settings().potholes.restart_at_one {
+        if update.number > newest && context.settings().potholes.reset_incarnation {
             return context.rule("refute", || {
                 format!("does not refute “{update}”, because its own incarnation is only {newest}")
             });

@@ -63,14 +63,14 @@ impl HeartbeatHistory {
     /// Whether the member has been silent long enough to be declared dead. With the φ detector, also updates `phi`.
     pub fn has_timed_out(&mut self, now: Time, settings: &Settings) -> bool {
         let silence = self.silence_duration(now);
-        if settings.detector != FailureDetector::PhiAccrual {
-            return silence > settings.silence;
+        if settings.detector != FailureDetector::Phi {
+            return silence > settings.heartbeat_timeout;
         }
         let (mean, deviation) = self.interval_mean_stddev_nanos(settings);
         let mean = mean + settings.period.0 * settings.acceptable_pause;
         let longer = |beyond: &&u64| silence > Span(mean + deviation * **beyond / 1_000);
         self.phi = Z_SCORE_THOUSANDTHS_BY_PHI.iter().take_while(longer).count() as u64;
-        self.phi >= settings.phi
+        self.phi >= settings.phi_threshold
     }
 
     /// The mean and standard deviation of the recent intervals between heartbeats, in nanoseconds. The deviation is at least a
@@ -96,7 +96,7 @@ mod tests {
     fn phi_waits_for_as_long_as_the_heartbeats_were_irregular() {
         for (phi, millis) in [(1, 1_128), (2, 1_232), (3, 1_309), (5, 1_426), (8, 1_561), (12, 1_703)] {
             let mut parameters = Parameters::defaults(Settings::PARAMETERS);
-            for set in ["detector=phi", "period=1s", "acceptable_pause=0", &format!("phi={phi}")] {
+            for set in ["detector=phi", "period=1s", "acceptable_pause=0", &format!("phi_threshold={phi}")] {
                 parameters.assign(set).unwrap();
             }
             let settings = Settings::of(&parameters);

@@ -6,42 +6,42 @@ use super::Fact;
 pub enum Invariant {
     /// A member suspects another member or declares it dead only if it was itself running for the whole time that it
     /// waited.
-    #[always("evidence")]
-    NoSuspicionFromOwnPause,
+    #[always]
+    PauseAwareness,
     /// Once a member is declared dead, no update with an older incarnation revives it; in SWIM, only a higher incarnation
     /// does.
-    #[always("no-way-back")]
-    NoRevivalByStaleGossip,
+    #[always]
+    MonotonicIncarnations,
     /// Every running member declares a crashed member dead within a bounded number of protocol periods (SWIM paper, section
     /// 3).
-    #[always("the-dead-are-found", only_claimed)]
-    CrashesEventuallyDetected,
+    #[always(only_claimed)]
+    Completeness,
     /// Some time after all faults have healed, no healthy member is still considered dead.
-    #[always("the-living-return", after_healing, only_claimed)]
-    HealthyMembersRejoin,
+    #[always(after_healing, only_claimed)]
+    EventualAccuracy,
     /// A member that acknowledges a ping has finished the jobs that it received earlier; under disk faults, this requires
     /// check_disk.
-    #[always("alive-means-working", only_claimed)]
-    AckImpliesNoStuckJobs,
+    #[always(only_claimed)]
+    NoGrayFailure,
     /// A member that has crashed is declared dead.
-    #[sometimes("a dead member is found")]
-    SometimesCrashDetection,
+    #[sometimes]
+    CrashDetected,
     /// A running member is declared dead because it is paused or partitioned, or because its messages were lost.
-    #[sometimes("a living member is buried")]
-    SometimesWronglyDeclaredDead,
+    #[sometimes]
+    FalsePositive,
     /// A member that was declared dead is considered alive again.
-    #[sometimes("a member returns")]
-    SometimesDeadMemberRevival,
+    #[sometimes]
+    DeadMemberRejoins,
     /// A member refutes a suspicion by incrementing its incarnation number.
-    #[sometimes("an accused member answers", when = Fact::Refutes { .. })]
-    SometimesSuspicionRefutation,
+    #[sometimes(when = Fact::Refutes { .. })]
+    SuspicionRefuted,
     /// A direct ping goes unanswered, but an indirect probe through another member succeeds.
-    #[sometimes("others reach a member", when = Fact::Reaches { helped: true, .. })]
-    SometimesIndirectAck,
+    #[sometimes(when = Fact::AckReceived { helped: true, .. })]
+    IndirectProbeSucceeds,
     /// A member notices that it was paused and does not suspect other members because of it.
-    #[sometimes("a member notices that it slept", when = Fact::Slept { .. })]
-    SometimesLocalPauseDetection,
+    #[sometimes(when = Fact::PauseDetected { .. })]
+    PauseDetected,
     /// A client gives up on a job without knowing whether it ran.
-    #[sometimes("a client gives up", when = Fact::ClientGaveUp)]
-    SometimesClientGivesUp,
+    #[sometimes(when = Fact::GaveUp)]
+    ClientGivesUp,
 }

@@ -40,9 +40,9 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
 }
 
 /// Whether the lab guarantees that a member acknowledges a ping only if its disk works. This is true with `check_disk`. It is
-/// also true with the injected bug `ack_without_work`, so that the bug has a guarantee to violate.
+/// also true with the injected bug `ping_as_health_check`, so that the bug has a guarantee to violate.
 fn promises_disk_checked_acks(settings: &Settings) -> bool {
-    settings.check_disk || settings.potholes.ack_without_work
+    settings.check_disk || settings.potholes.ping_as_health_check
 }
 
 /// Returns the guarantees that the lab promises under these settings. No detector promises that only crashed members are declared
@@ -52,15 +52,15 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let standard = &ToleratedFaults::standard();
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), standard);
-    let mut claims = vec![always(NoSuspicionFromOwnPause), always(NoRevivalByStaleGossip)];
+    let mut claims = vec![always(PauseAwareness), always(MonotonicIncarnations)];
     if settings.detector == FailureDetector::Swim {
-        claims.push(always(CrashesEventuallyDetected));
+        claims.push(always(Completeness));
         if promises_disk_checked_acks(settings) || settings.has_timeouts_above_round_trip() {
-            claims.push(GuaranteeClaim::always(AckImpliesNoStuckJobs.name(), &fault_model(settings)));
+            claims.push(GuaranteeClaim::always(NoGrayFailure.name(), &fault_model(settings)));
         }
     }
     if settings.has_timeouts_above_round_trip() {
-        claims.push(always(HealthyMembersRejoin));
+        claims.push(always(EventualAccuracy));
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, standard));
     }
     claims
@@ -68,7 +68,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 
 /// The inequalities between settings that the claim of `guarantee` needs.
 pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
-    if ["progress", Invariant::HealthyMembersRejoin.name()].contains(&guarantee) {
+    if ["progress", Invariant::EventualAccuracy.name()].contains(&guarantee) {
         settings.progress_relations()
     } else {
         Vec::new()

@@ -10,13 +10,13 @@ sim::measures! {
     |trace, end|
 
     /// Requests completed per second.
-    answered in "1/s" = ResponseStats::from_successes(trace, end).successes_per_second();
+    throughput in "1/s" = ResponseStats::from_successes(trace, end).successes_per_second();
     /// The share of probes that got neither a direct nor an indirect ack.
-    unanswered in "%" = failed_probe_percent(trace);
+    failed_probes in "%" = failed_probe_percent(trace);
     /// How many times a member suspected another member after its own probe failed.
     suspicions = count_facts!(trace, Fact::Suspects { .. });
     /// How many times a member declared another member dead after a timeout.
-    burials = count_facts!(trace, Fact::Buries { .. });
+    declared_dead = count_facts!(trace, Fact::DeclaresDead { .. });
     /// How many times a member refuted a report that it was suspected or dead.
     refuted = count_facts!(trace, Fact::Refutes { .. });
     /// The longest time from a member's crash until every other running member considered it dead, or until the run ended.
@@ -31,17 +31,17 @@ fn failed_probe_percent(trace: &Trace) -> f64 {
     for (_, member, fact) in trace.facts_of_type::<Fact>() {
         match fact {
             Fact::Pings { about } => failed += u32::from(targets.insert(member, *about).is_some()),
-            Fact::Suspects { about, .. } | Fact::Buries { about, .. }
+            Fact::Suspects { about, .. } | Fact::DeclaresDead { about, .. }
                 if targets.get(&member) == Some(about) =>
             {
                 targets.remove(&member);
                 failed += 1;
             }
-            Fact::Reaches { .. } | Fact::Begins { .. } => _ = targets.remove(&member),
+            Fact::AckReceived { .. } | Fact::Begins { .. } => _ = targets.remove(&member),
             _ => {}
         }
     }
-    percent(failed.into(), f64::from(failed) + count_facts!(trace, Fact::Reaches { .. }))
+    percent(failed.into(), f64::from(failed) + count_facts!(trace, Fact::AckReceived { .. }))
 }
 
 /// A pending detection is discarded if the observer crashes or the crashed member restarts.
@@ -58,7 +58,7 @@ fn longest_detection_time(trace: &Trace, end: Time) -> Option<Span> {
                 dead_by_observer.insert(me, Vec::new());
                 undetected.retain(|(_, crashed, _)| *crashed != me);
             }
-            Some(Fact::Buries { about, .. } | Fact::HearsDead { about, .. }) => {
+            Some(Fact::DeclaresDead { about, .. } | Fact::HearsDead { about, .. }) => {
                 dead_by_observer.entry(me).or_default().push(*about);
                 let detected =
                     undetected.extract_if(.., |(observer, crashed, _)| *observer == me && crashed == about);
@@ -82,18 +82,18 @@ fn longest_detection_time(trace: &Trace, end: Time) -> Option<Span> {
 sim::plots! {
     /// How many members each member considers alive, including itself.
     "alive": "Members considered alive" in "members" {
-        "alive" => PlottedQuantity::fact_value_per_actor("looks", 0),
+        "alive" => PlottedQuantity::fact_value_per_actor("period-starts", 0),
     }
 
     /// With detector=phi, the highest φ that each member has for any other member. φ grows with the length of
     /// a silence, and the silent member is declared dead when φ reaches the threshold.
     "phi": "Suspicion level (φ)" in "" {
-        "φ" => PlottedQuantity::fact_value_per_actor("looks", 1),
+        "φ" => PlottedQuantity::fact_value_per_actor("period-starts", 1),
     }
 
     /// Requests completed per second, and requests that clients gave up on.
     "answers": "Requests" in "1/s" {
         "answered" => PlottedQuantity::SuccessRate,
-        "given up" => PlottedQuantity::FailureRate,
+        "failed or timed out" => PlottedQuantity::FailureRate,
     }
 }

@@ -65,7 +65,7 @@ pub struct Member {
 impl Member {
     pub fn start(durable: &Durable, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         let (settings, me, now) = (context.settings(), context.me(), context.monotonic_time());
-        let (period, forgets) = (settings.period, settings.potholes.restart_at_one);
+        let (period, forgets) = (settings.period, settings.potholes.reset_incarnation);
         let others = settings.member_ids().filter(|other| *other != me);
         let incarnation = if forgets { 0 } else { durable.number };
         let mut member = Self {
@@ -131,7 +131,7 @@ impl Member {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Timer(Timer::ProtocolPeriod) => self.on_period_timer(context),
+            Event::Timer(Timer::Period) => self.on_period_timer(context),
             Event::Timer(Timer::PingTimeout) => self.on_ping_timeout(context),
             Event::Synced(sync) => {
                 while let Some((_, action)) = self.deferred_actions.pop_front_if(|(id, _)| *id <= sync) {
@@ -146,7 +146,7 @@ impl Member {
                     });
                 }
                 self.deferred_actions.clear();
-                context.report_fact(Fact::DiskErrorOccurred);
+                context.report_fact(Fact::DiskFails);
             }
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(_) | Event::LabCommand { .. } => {}
@@ -165,17 +165,17 @@ impl Member {
                     self.on_ack(probe, false, context);
                 } else {
                     context.rule("ping-req", || format!("forwards {from}'s ack to {}", probe.by));
-                    context.send(probe.by, Message::Reached { probe, about: from });
+                    context.send(probe.by, Message::IndirectAck { probe, about: from });
                 }
             }
-            Message::Ask { probe, about, news } => {
+            Message::PingReq { probe, about, news } => {
                 self.apply_updates(from, &news, context);
                 context.rule("ping-req", || format!("pings {about} on behalf of {from}"));
                 let news = self.take_piggyback_updates(about, context);
                 context.send(about, Message::Ping { probe, news });
             }
-            Message::Reached { probe, .. } => self.on_ack(probe, true, context),
-            Message::Call { news } => {
+            Message::IndirectAck { probe, .. } => self.on_ack(probe, true, context),
+            Message::ReconnectRequest { news } => {
                 context.rule("reconnect", || {
                     format!("merges {from}'s membership list and responds with its own")
                 });
@@ -183,7 +183,7 @@ impl Member {
                 self.defer_until_synced(DeferredAction::ReplyToReconnect { to: from }, context);
             }
             Message::Alive { news } => self.merge_membership_list(from, &news, context),
-            Message::Beat { number } => self.on_heartbeat(from, number, context),
+            Message::Heartbeat { number } => self.on_heartbeat(from, number, context),
             Message::Work { number } => {
                 context.report_fact(Fact::Takes { client: from, number });
                 let finish = DeferredAction::FinishJob { client: from, request_number: number };

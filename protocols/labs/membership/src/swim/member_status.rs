@@ -93,7 +93,7 @@ impl MembershipEntry {
     }
 
     /// Marks this entry's member as alive, even if `update` has an outdated incarnation number. This is used only by the injected
-    /// bug `old_news_revives`.
+    /// bug `stale_gossip_revives`.
     pub(super) fn mark_alive_ignoring_incarnation(&mut self, update: MembershipUpdate) {
         (self.word, self.number, self.update_origin) = (MemberStatus::Alive, update.number, update.by);
     }

@@ -28,16 +28,16 @@ pub enum Message {
     #[says("ping-req {about}")]
     #[detail("request to ping {about} on the sender's behalf{}", describe_gossip(news))]
     #[asks]
-    Ask { probe: ProbeId, about: ActorId, news: Arc<[MembershipUpdate]> },
+    PingReq { probe: ProbeId, about: ActorId, news: Arc<[MembershipUpdate]> },
     /// Forwards the ack of an indirect probe to the member that requested it.
     #[says("ack from {about}")]
     #[detail("forwards {about}'s ack to an indirect probe")]
-    Reached { probe: ProbeId, about: ActorId },
+    IndirectAck { probe: ProbeId, about: ActorId },
     /// A reconnection attempt to a member that is considered dead, with the sender's full membership list.
     #[says("reconnect")]
     #[detail("attempt to reconnect to a member that is considered dead{}", describe_gossip(news))]
     #[asks]
-    Call { news: Arc<[MembershipUpdate]> },
+    ReconnectRequest { news: Arc<[MembershipUpdate]> },
     /// The response to a reconnection attempt, with the responder's full membership list.
     #[says("alive")]
     #[detail("response to a reconnection attempt{}", describe_gossip(news))]
@@ -46,7 +46,7 @@ pub enum Message {
     #[says("heartbeat")]
     #[detail("heartbeat with incarnation {number}")]
     #[routine]
-    Beat { number: u64 },
+    Heartbeat { number: u64 },
     /// A client's request that the member run a job, which stands for application work and takes one disk write. `number` is the
     /// request's ID.
     #[says("job")]

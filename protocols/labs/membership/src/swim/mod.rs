@@ -97,17 +97,12 @@ pub enum DiskRecord {
 pub enum Timer {
     /// Ends one protocol period and starts the next.
     #[shown]
-    #[named("period")]
-    ProtocolPeriod,
+    Period,
     /// The ping timeout. When it fires, the member probes indirectly.
-    #[named("patience")]
     PingTimeout,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(standard_layout, relations = lab::relations, without(arrangement), parse_verb = JobClient::read)]

@@ -54,11 +54,11 @@ impl sim::Monitor<Swim> for Monitor {
         use Fact::*;
         Invariant::report_coverage(fact, report);
         match *fact {
-            Looks { .. } => return self.on_period_start(at, id, report),
+            PeriodStarts { .. } => return self.on_period_start(at, id, report),
             Suspects { about, .. } => {
                 self.check_no_accusation_after_pause(id, about, format_args!("suspected {about}"), report)
             }
-            Buries { about, .. } => {
+            DeclaresDead { about, .. } => {
                 self.check_no_accusation_after_pause(
                     id,
                     about,
@@ -66,23 +66,23 @@ impl sim::Monitor<Swim> for Monitor {
                     report,
                 );
                 let is_up = self.members.get(&about).is_some_and(|record| record.is_up);
-                let goal = if is_up { SometimesWronglyDeclaredDead } else { SometimesCrashDetection };
+                let goal = if is_up { FalsePositive } else { CrashDetected };
                 report.goal_reached(goal);
             }
-            Reaches { about, .. } => self.check_no_stuck_client_jobs(at, id, about, report),
+            AckReceived { about, .. } => self.check_no_stuck_client_jobs(at, id, about, report),
             _ => {}
         }
         let Some(record) = Arc::make_mut(&mut self.members).get_mut(&id) else { return };
         let jobs = &mut record.unfinished_client_jobs;
         match *fact {
             // A period during which the member was paused does not count.
-            Slept { .. } => {
+            PauseDetected { .. } => {
                 for belief in record.peer_statuses.values_mut() {
                     belief.periods_since_peer_status_change =
                         belief.periods_since_peer_status_change.saturating_sub(1);
                 }
             }
-            Buries { about, number } | HearsDead { about, number } | HearsAgain { about, number } => {
+            DeclaresDead { about, number } | HearsDead { about, number } | HearsAgain { about, number } => {
                 let belief = record.peer_statuses.entry(about).or_default();
                 (belief.is_considered_dead, belief.periods_since_peer_status_change) = (true, 0);
                 belief.max_dead_incarnation = belief.max_dead_incarnation.max(number);
@@ -90,11 +90,11 @@ impl sim::Monitor<Swim> for Monitor {
             HearsSuspect { about, number } | Returns { about, number } | Renews { about, number } => {
                 let belief = record.peer_statuses.entry(about).or_default();
                 let (is_alive, died) = (!matches!(fact, HearsSuspect { .. }), belief.max_dead_incarnation);
-                report.goal_reached_if(is_alive && belief.is_considered_dead, SometimesDeadMemberRevival);
+                report.goal_reached_if(is_alive && belief.is_considered_dead, DeadMemberRejoins);
                 (belief.is_considered_dead, belief.periods_since_peer_status_change) = (false, 0);
                 let needs_higher = !is_alive || self.settings.detector == FailureDetector::Swim;
                 let is_stale = number < died || (needs_higher && number == died);
-                report.violation_if(is_stale, NoRevivalByStaleGossip, || {
+                report.violation_if(is_stale, MonotonicIncarnations, || {
                     let (verb, status) = if is_alive { ("marked", "alive") } else { ("changed", "from dead to suspected") };
                     format!(
                         "{id} {verb} {about} {status} at incarnation {number}, although it knew that {about} had been \
@@ -105,14 +105,14 @@ impl sim::Monitor<Swim> for Monitor {
             }
             Takes { client, number } => _ = jobs.entry((client, number)).or_insert(at),
             Works { client, number } => _ = jobs.remove(&(client, number)),
-            DiskErrorOccurred if !jobs.is_empty() => {
+            DiskFails if !jobs.is_empty() => {
                 jobs.clear();
                 record.dropping_client_jobs_since.get_or_insert(at);
                 let Some(asker) = record.pinger_acked_despite_disk_error else { return };
                 let sentence = format!(
                     "{id} acknowledged {asker}'s ping, although its failing disk keeps losing clients' jobs"
                 );
-                report.violation(AckImpliesNoStuckJobs, sentence);
+                report.violation(NoGrayFailure, sentence);
                 report.concerns(&(id, asker));
             }
             _ => {}
@@ -170,11 +170,11 @@ impl Monitor {
             belief.periods_since_peer_status_change += 1;
             let (is_down, seems_dead) = (down.contains(target), belief.is_considered_dead);
             let periods = belief.periods_since_peer_status_change;
-            report.violation_if(is_down && !seems_dead && periods > limit, CrashesEventuallyDetected, || {
+            report.violation_if(is_down && !seems_dead && periods > limit, Completeness, || {
                 format!("{target} crashed {periods} protocol periods ago, but {observer} still has not declared it dead")
             });
             report.concerns(&(observer, target));
-            report.violation_if(has_settled && seems_dead && !is_down, HealthyMembersRejoin, || {
+            report.violation_if(has_settled && seems_dead && !is_down, EventualAccuracy, || {
                 format!("{observer} still considers {target} dead long after all faults healed, although {target} is running")
             });
             report.concerns(&(observer, target));
@@ -198,7 +198,7 @@ impl Monitor {
         let Some((began, _)) = self.member_period_start_times(member) else { return };
         let took = report.actor_monotonic_time().since(began);
         let was_paused = took > self.settings.period + self.settings.local_pause_threshold();
-        report.violation_if(was_paused, NoSuspicionFromOwnPause, || {
+        report.violation_if(was_paused, PauseAwareness, || {
             let took = took.rounded();
             format!("{member} {accusation} right after its own pause; its last protocol period took {took}")
         });
@@ -227,7 +227,7 @@ impl Monitor {
         let sentence = format!(
             "{target} acknowledged {id}'s ping, although {client}'s job has been stuck there for {waits}"
         );
-        report.violation(AckImpliesNoStuckJobs, sentence);
+        report.violation(NoGrayFailure, sentence);
         report.concerns(&(target, id, Fact::Takes { client: *client, number: *number }));
     }
 }
@@ -260,23 +260,23 @@ mod tests {
         broken
     }
 
-    const LOOKS: MonitorEvent<'_, Swim> = MonitorEvent::Fact(&Fact::Looks { alive: 8, phi: 0 });
+    const LOOKS: MonitorEvent<'_, Swim> = MonitorEvent::Fact(&Fact::PeriodStarts { alive: 8, phi: 0 });
     const SUSPECTS: MonitorEvent<'_, Swim> = MonitorEvent::Fact(&Fact::Suspects { about: N2, number: 1 });
     const DIED: MonitorEvent<'_, Swim> = MonitorEvent::Fact(&Fact::HearsDead { about: N2, number: 10 });
 
     #[test]
     fn a_paused_member_must_not_suspect_others() {
         assert!(violations_after(&[(0, N1, LOOKS), (200, N1, SUSPECTS)]).is_empty());
-        assert_eq!(violations_after(&[(0, N1, LOOKS), (5_000, N1, SUSPECTS)]), ["evidence"]);
+        assert_eq!(violations_after(&[(0, N1, LOOKS), (5_000, N1, SUSPECTS)]), ["pause-awareness"]);
     }
 
     #[test]
     fn only_a_higher_incarnation_revives_a_member() {
         let returns = |fact| violations_after(&[(0, N1, DIED), (100, N1, MonitorEvent::Fact(fact))]);
         assert!(returns(&Fact::Returns { about: N2, number: 11 }).is_empty());
-        assert_eq!(returns(&Fact::Returns { about: N2, number: 2 }), ["no-way-back"]);
-        assert_eq!(returns(&Fact::Returns { about: N2, number: 10 }), ["no-way-back"]);
-        assert_eq!(returns(&Fact::HearsSuspect { about: N2, number: 10 }), ["no-way-back"]);
+        assert_eq!(returns(&Fact::Returns { about: N2, number: 2 }), ["monotonic-incarnations"]);
+        assert_eq!(returns(&Fact::Returns { about: N2, number: 10 }), ["monotonic-incarnations"]);
+        assert_eq!(returns(&Fact::HearsSuspect { about: N2, number: 10 }), ["monotonic-incarnations"]);
     }
 
     #[test]
@@ -285,31 +285,31 @@ mod tests {
         let down = || vec![(0, N2, MonitorEvent::Crashed)];
         assert_eq!(
             violations_after(&down().into_iter().chain(looks(0)).collect::<Vec<_>>()),
-            ["the-dead-are-found"]
+            ["completeness"]
         );
         let found = [down(), vec![(100, N1, DIED)]].concat();
         assert!(violations_after(&found.into_iter().chain(looks(200)).collect::<Vec<_>>()).is_empty());
         // A member that starts while another is down must also detect that crash.
         let starts = vec![(0, N2, MonitorEvent::Crashed), (100, N1, MonitorEvent::Started)];
         let late = starts.into_iter().chain(looks(200)).collect::<Vec<_>>();
-        assert_eq!(violations_after(&late), ["the-dead-are-found"]);
+        assert_eq!(violations_after(&late), ["completeness"]);
         let no_faults = [(0, N1, DIED)].into_iter().chain(looks(200)).collect::<Vec<_>>();
-        assert_eq!(violations_after(&no_faults), ["the-living-return"]);
+        assert_eq!(violations_after(&no_faults), ["eventual-accuracy"]);
         let mended = vec![(0, N1, DIED), (100, N1, MonitorEvent::Healed)];
         assert_eq!(
             violations_after(&mended.into_iter().chain(looks(200)).collect::<Vec<_>>()),
-            ["the-living-return"]
+            ["eventual-accuracy"]
         );
     }
 
     #[test]
     fn an_ack_requires_earlier_jobs_to_be_finished() {
         let (takes, works) = (Fact::Takes { client: C1, number: 1 }, Fact::Works { client: C1, number: 1 });
-        let reaches = Fact::Reaches { about: N2, helped: false };
+        let reaches = Fact::AckReceived { about: N2, helped: false };
         let (takes, works) = (MonitorEvent::Fact(&takes), MonitorEvent::Fact(&works));
         let reaches = MonitorEvent::Fact(&reaches);
         let hangs = [(0, N2, takes.clone()), (400, N1, LOOKS), (450, N1, reaches.clone())];
-        assert_eq!(violations_after(&hangs), ["alive-means-working"]);
+        assert_eq!(violations_after(&hangs), ["no-gray-failure"]);
         assert!(
             violations_after(&[(0, N2, takes), (300, N2, works), (400, N1, LOOKS), (450, N1, reaches)])
                 .is_empty()

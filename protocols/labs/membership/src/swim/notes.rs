@@ -1,15 +1,13 @@
 //! Notes on settings that other settings override, or that the chosen detector ignores.
 
-use super::names::DISPLAY_NAMES;
 use super::{FailureDetector, Settings};
 use sim::Parameters;
-use sim::names::{DisplayNames, NameKind};
 
 /// For each failure detector, the names of the settings that only it uses.
 const DETECTOR_SPECIFIC_SETTINGS: [(FailureDetector, &[&str]); 3] = [
-    (FailureDetector::Swim, &["patience", "helpers", "suspicion", "suspicion_min"]),
-    (FailureDetector::FixedTimeout, &["silence"]),
-    (FailureDetector::PhiAccrual, &["phi", "acceptable_pause"]),
+    (FailureDetector::Swim, &["ping_timeout", "indirect_probes", "suspicion_max", "suspicion_min"]),
+    (FailureDetector::Timeout, &["heartbeat_timeout"]),
+    (FailureDetector::Phi, &["phi_threshold", "acceptable_pause"]),
 ];
 
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
@@ -25,8 +23,7 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let detector = if is_swim { "swim" } else { parameters.get_choice("detector") };
     let unused = DETECTOR_SPECIFIC_SETTINGS.iter().filter(|(reader, _)| *reader != used.detector);
     let ignored = unused.flat_map(|(_, ids)| *ids).filter(|id| is_changed(id));
-    let ignored: Vec<_> =
-        ignored.map(|id| DisplayNames::new(DISPLAY_NAMES).alias_or_id(NameKind::Setting, id)).collect();
+    let ignored: Vec<_> = ignored.copied().collect();
     let notes = [
         (set.detector != used.detector).then(|| {
             "reset_incarnation, stale_gossip_revives and ping_as_health_check are bugs in SWIM, so the run uses \
@@ -34,16 +31,16 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
                 .to_owned()
         }),
         (!ignored.is_empty()).then(|| format!("With detector={detector}, the run ignores {}.", ignored.join(", "))),
-        (is_swim && used.effective_ping_timeout() < used.patience).then(|| {
+        (is_swim && used.effective_ping_timeout() < used.ping_timeout).then(|| {
             format!("ping_timeout is longer than half of period, so the run uses ping_timeout={}.", used.effective_ping_timeout().to_command_syntax())
         }),
-        (is_swim && used.suspicion_min > used.suspicion).then(|| {
-            format!("suspicion_min is larger than suspicion_max, so the run uses suspicion_min={}.", used.suspicion)
+        (is_swim && used.suspicion_min > used.suspicion_max).then(|| {
+            format!("suspicion_min is larger than suspicion_max, so the run uses suspicion_min={}.", used.suspicion_max)
         }),
-        (is_swim && is_changed("helpers") && used.helpers > others)
+        (is_swim && is_changed("indirect_probes") && used.indirect_probes > others)
             .then(|| format!("nodes={} leaves too few members to ask, \
                  so the run uses indirect_probes={others}.", used.nodes)),
-        (used.detector == FailureDetector::FixedTimeout && used.silence < used.period).then(|| {
+        (used.detector == FailureDetector::Timeout && used.heartbeat_timeout < used.period).then(|| {
             "heartbeat_timeout is shorter than period, so members can be declared dead between two heartbeats.".to_owned()
         }),
     ];

@@ -9,7 +9,7 @@ use sim::prelude::*;
 impl Member {
     pub(super) fn set_period_timer(&mut self, after: Span, context: &mut Context<'_>) {
         self.period_ends_at = context.monotonic_time() + after;
-        context.set_timer(Timer::ProtocolPeriod, after);
+        context.set_timer(Timer::Period, after);
     }
 
     /// The next probe target that is not considered dead. The list of targets is reshuffled after each round.
@@ -33,7 +33,7 @@ impl Member {
         let wait = settings.effective_ping_timeout();
         self.set_period_timer(settings.period, context);
         let (alive, phi) = (self.live_members(me).len() as u64, self.highest_live_member_phi());
-        context.report_fact(Fact::Looks { alive, phi });
+        context.report_fact(Fact::PeriodStarts { alive, phi });
         if let Some(incarnation) = self.pending_incarnation
             && !self
                 .deferred_actions
@@ -71,13 +71,13 @@ impl Member {
         let dead = self.membership.keys().copied().filter(|target| self.considers_dead(*target));
         let after = dead.clone().find(|target| Some(*target) > self.last_reconnect_target);
         let Some(next) = after.or_else(|| dead.clone().next()) else { return };
-        if context.settings().potholes.never_call_the_dead {
+        if context.settings().potholes.no_reconnect {
             context.rule("reconnect", || format!("does not contact {next}, because it considers it dead"));
             return context.concerns(&next);
         }
         self.last_reconnect_target = Some(next);
         context.rule("reconnect", || format!("sends its membership list to {next}, which it considers dead"));
-        context.send(next, Message::Call { news: self.membership_list(context.me()) });
+        context.send(next, Message::ReconnectRequest { news: self.membership_list(context.me()) });
     }
 
     /// Returns the accrual detector's highest suspicion level φ among the members that are not considered dead, or 0 if there are
@@ -89,18 +89,18 @@ impl Member {
 
     pub(super) fn on_ping_timeout(&mut self, context: &mut Context<'_>) {
         let (late, settings) = (context.monotonic_time().since(self.ping_deadline), context.settings());
-        if late > settings.local_pause_threshold() && !settings.potholes.judge_after_pause {
+        if late > settings.local_pause_threshold() && !settings.potholes.suspect_after_pause {
             return self.on_local_pause(late, context);
         }
         let Some(attempt) = self.current_probe.filter(|attempt| !attempt.is_acknowledged) else { return };
         let (target, probe) = (attempt.target, ProbeId { by: context.me(), number: attempt.probe_number });
         let mut helpers: Vec<ActorId> = self.live_peers().filter(|other| *other != target).collect();
         shuffle(&mut helpers, context);
-        helpers.truncate(usize::try_from(context.settings().helpers).unwrap_or(0));
+        helpers.truncate(usize::try_from(context.settings().indirect_probes).unwrap_or(0));
         if helpers.is_empty() {
             return;
         }
-        context.report_fact(Fact::AsksOthers { about: target });
+        context.report_fact(Fact::ProbesIndirectly { about: target });
         let wait = context.settings().effective_ping_timeout();
         context.rule("indirect", || {
             format!(
@@ -110,7 +110,7 @@ impl Member {
         });
         for helper in helpers {
             let news = self.take_piggyback_updates(helper, context);
-            context.send(helper, Message::Ask { probe, about: target, news });
+            context.send(helper, Message::PingReq { probe, about: target, news });
         }
     }
 
@@ -119,7 +119,7 @@ impl Member {
         let Some(attempt) = self.current_probe.as_mut().filter(is_awaited) else { return };
         attempt.is_acknowledged = true;
         let (target, kind) = (attempt.target, if is_indirect { "indirect" } else { "direct" });
-        context.report_fact(Fact::Reaches { about: target, helped: is_indirect });
+        context.report_fact(Fact::AckReceived { about: target, helped: is_indirect });
         context.rule("ack", || {
             format!("will not suspect {target} in this period, because its {kind} ack arrived in time")
         });

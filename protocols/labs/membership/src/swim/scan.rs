@@ -16,7 +16,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Swim>) -> impl Iterator<Item
                  declared dead at incarnation {died}",
                 belief.number
             );
-            Some((Invariant::NoRevivalByStaleGossip, sentence))
+            Some((Invariant::MonotonicIncarnations, sentence))
         })
     })
 }

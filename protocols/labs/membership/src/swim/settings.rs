@@ -10,11 +10,9 @@ pub enum FailureDetector {
     /// Direct and indirect probes, followed by a suspicion timeout.
     Swim,
     /// Heartbeats with a fixed timeout.
-    #[named("timeout")]
-    FixedTimeout,
+    Timeout,
     /// Heartbeats with a φ accrual detector, whose timeout adapts to how regularly they arrive.
-    #[named("phi")]
-    PhiAccrual,
+    Phi,
 }
 
 /// The settings of the failure detection lab, such as the cluster size, the detector, its timeouts and the injected bugs.
@@ -36,24 +34,25 @@ pub struct Settings {
     pub period: Span,
     /// How long a member waits for an ack before it probes indirectly. The run limits this to half a period.
     #[span(70ms, 1ms..=30s)]
-    pub patience: Span,
+    pub ping_timeout: Span,
     /// How many other members are asked to ping a member that has not answered a direct ping.
     #[count(3, 0..=8, "members")]
-    pub helpers: u64,
+    pub indirect_probes: u64,
     /// How many periods a suspected member has to refute the suspicion if only one member suspects it.
     #[count(10, 1..=1_000, "periods")]
-    pub suspicion: u64,
+    #[unclamped]
+    pub suspicion_max: u64,
     /// How many periods a suspected member has to refute the suspicion if four or more members suspect it.
     #[count(4, 1..=1_000, "periods")]
     pub suspicion_min: u64,
     /// With detector=timeout, how long a member waits for another's heartbeat before declaring it dead.
     #[span(1s, 20ms..=600s)]
     #[live]
-    pub silence: Span,
+    pub heartbeat_timeout: Span,
     /// With detector=phi, the value of φ at which a member is declared dead. At 1, about one verdict in 10 is wrong; at 2,
     /// one in 100; at 3, one in 1000. Lost heartbeats cause more false positives, because φ only models jitter.
     #[count(8, 1..=12, "")]
-    pub phi: u64,
+    pub phi_threshold: u64,
     /// With detector=phi, how many heartbeats may be lost or late before φ starts to rise. Akka's default is also three (3
     /// s, with one heartbeat per second).
     #[count(3, 0..=100, "periods")]
@@ -73,15 +72,15 @@ pub struct Settings {
     #[common]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common(200ms)]
-    pub think: Span,
+    pub think_time: Span,
     #[common(200ms)]
     pub timeout: Span,
     #[common(3s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -91,21 +90,21 @@ pub struct Settings {
 pub struct Potholes {
     /// After a pause, a member catches up on the periods that it missed and mistakes its own pause for other members'
     /// silence.
-    #[breaks("Suspect others after a local pause", Invariant::NoSuspicionFromOwnPause)]
-    pub judge_after_pause: bool,
+    #[breaks("Suspect others after a local pause", Invariant::PauseAwareness)]
+    pub suspect_after_pause: bool,
     /// Members never contact a member again once they have declared it dead, so the two sides of a partition never merge.
-    #[breaks("Never reconnect to dead members", Invariant::HealthyMembersRejoin)]
-    pub never_call_the_dead: bool,
+    #[breaks("Never reconnect to dead members", Invariant::EventualAccuracy)]
+    pub no_reconnect: bool,
     /// A restarted member resets its incarnation number to 1 and does not refute reports that carry a higher number.
-    #[breaks("Incarnation resets on restart", Invariant::HealthyMembersRejoin)]
-    pub restart_at_one: bool,
+    #[breaks("Incarnation resets on restart", Invariant::EventualAccuracy)]
+    pub reset_incarnation: bool,
     /// A member ignores the incarnation number of a member that it considers dead, so a stale “alive” message revives it.
-    #[breaks("Stale gossip revives dead members", Invariant::NoRevivalByStaleGossip)]
-    pub old_news_revives: bool,
+    #[breaks("Stale gossip revives dead members", Invariant::MonotonicIncarnations)]
+    pub stale_gossip_revives: bool,
     /// A ping reply is trusted as proof that the member can work even if its disk fails, but the reply never touches the disk
     /// (this overrides check_disk). Replying from memory is normal in SWIM; the bug is using it as a health check.
-    #[breaks("Ping used as a health check", Invariant::AckImpliesNoStuckJobs)]
-    pub ack_without_work: bool,
+    #[breaks("Ping used as a health check", Invariant::NoGrayFailure)]
+    pub ping_as_health_check: bool,
 }
 
 impl Settings {
@@ -113,8 +112,9 @@ impl Settings {
     /// SWIM, whichever one was chosen.
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
-        let Potholes { restart_at_one, old_news_revives, ack_without_work, .. } = settings.potholes;
-        if restart_at_one || old_news_revives || ack_without_work {
+        let Potholes { reset_incarnation, stale_gossip_revives, ping_as_health_check, .. } =
+            settings.potholes;
+        if reset_incarnation || stale_gossip_revives || ping_as_health_check {
             settings.detector = FailureDetector::Swim;
         }
         settings
@@ -126,7 +126,7 @@ impl Settings {
 
     /// The effective ping timeout, after which a member probes indirectly. It is at most half a period.
     pub fn effective_ping_timeout(&self) -> Span {
-        self.patience.min(Span(self.period.0 / 2))
+        self.ping_timeout.min(Span(self.period.0 / 2))
     }
 
     /// Returns how late a timer must fire for a member to conclude that it was itself paused or overloaded. This is a quarter of
@@ -146,25 +146,28 @@ impl Settings {
     /// / log 4, so it reaches its minimum at three confirmations.
     pub fn suspicion_timeout_periods(&self, confirmations: usize) -> u64 {
         const SUSPICION_REDUCTION_BPS: [u64; 4] = [0, 5_000, 7_925, 10_000];
-        let min = self.suspicion_min.min(self.suspicion);
-        self.suspicion - (self.suspicion - min) * SUSPICION_REDUCTION_BPS[confirmations.min(3)] / 10_000
+        let min = self.suspicion_min.min(self.suspicion_max);
+        self.suspicion_max
+            - (self.suspicion_max - min) * SUSPICION_REDUCTION_BPS[confirmations.min(3)] / 10_000
     }
 
     /// Returns the maximum number of protocol periods that a running member needs to detect a crash. It allows two passes over
     /// the membership list, because the crashed member may be probed first in one and last in the next. It then adds the
     /// suspicion timeout and two more periods.
     pub fn max_detection_periods(&self) -> u64 {
-        2 * u64::from(self.nodes) + self.suspicion + 2
+        2 * u64::from(self.nodes) + self.suspicion_max + 2
     }
 
     /// An upper bound on the time for a message and its reply, including disk writes and processing.
     fn max_round_trip(&self) -> Span {
-        self.latency_max * 2 + self.sync_max * 2 + self.work * (4 * u64::from(self.nodes + self.clients))
+        self.latency_max * 2
+            + self.sync_max * 2
+            + self.processing_time * (4 * u64::from(self.nodes + self.clients))
     }
 
     /// Whether the timeouts are long enough that replies arrive in time when there are no faults.
     pub fn has_timeouts_above_round_trip(&self) -> bool {
-        (self.detector != FailureDetector::PhiAccrual || self.phi >= 8)
+        (self.detector != FailureDetector::Phi || self.phi_threshold >= 8)
             && self.progress_relations().iter().all(Relation::holds)
     }
 
@@ -180,13 +183,13 @@ impl Settings {
                     ping + once * 2,
                 ),
             ],
-            FailureDetector::FixedTimeout => vec![Relation::above(
+            FailureDetector::Timeout => vec![Relation::above(
                 "heartbeat_timeout",
-                self.silence,
+                self.heartbeat_timeout,
                 "two periods plus a round trip",
                 self.period * 2 + once,
             )],
-            FailureDetector::PhiAccrual => {
+            FailureDetector::Phi => {
                 vec![Relation::above("period", self.period, "four round trips", once * 4)]
             }
         };
@@ -198,7 +201,7 @@ impl Settings {
                 once,
             ),
             Relation::above("timeout", self.timeout, "a round trip", once),
-            Relation::above("client_deadline", self.give_up, "3 × timeout", self.timeout * 3),
+            Relation::above("client_deadline", self.client_deadline, "3 × timeout", self.timeout * 3),
         ]);
         relations
     }
@@ -206,12 +209,12 @@ impl Settings {
     /// An upper bound on the time after healing until all members consider each other alive. It allows for suspicions to
     /// expire, for a round of probes that ends in a reconnection attempt, and for the resulting gossip to spread.
     pub fn max_convergence_time(&self) -> Span {
-        self.period * (self.suspicion + u64::from(self.nodes) + 6) + self.max_round_trip() * 2
+        self.period * (self.suspicion_max + u64::from(self.nodes) + 6) + self.max_round_trip() * 2
     }
 
     /// An upper bound on the time for a client to get a response after all faults have healed.
     pub fn recovery_time_bound(&self) -> Span {
-        self.timeout * 4 + self.think * 2 + self.max_round_trip() * 4 + Span::secs(1)
+        self.timeout * 4 + self.think_time * 2 + self.max_round_trip() * 4 + Span::secs(1)
     }
 }
 
@@ -222,7 +225,7 @@ mod tests {
     #[test]
     fn suspicions_run_out_as_lifeguard_says() {
         let mut parameters = Parameters::defaults(Settings::PARAMETERS);
-        parameters.assign("suspicion=30").unwrap();
+        parameters.assign("suspicion_max=30").unwrap();
         parameters.assign("suspicion_min=2").unwrap();
         let settings = Settings::of(&parameters);
         // memberlist's own test, in whole seconds: 30, 16, 7.8, 2.

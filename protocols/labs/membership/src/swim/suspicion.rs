@@ -1,7 +1,7 @@
 //! The end of a protocol period: an unresponsive member becomes suspected, and a member whose suspicion expires is declared
 //! dead.
 
-use super::FailureDetector::{FixedTimeout, PhiAccrual, Swim};
+use super::FailureDetector::{Phi, Swim, Timeout};
 use super::MemberStatus::{Dead, Suspect};
 use super::member::ProbeAttempt;
 use super::member_status::{MembershipEntry, MembershipUpdateEffect};
@@ -9,14 +9,14 @@ use super::{Context, Fact, Member, MembershipUpdate, Settings};
 use sim::prelude::*;
 
 /// The maximum number of missed protocol periods that a member counts as failed probes when it resumes from a pause. A member
-/// does this only with the injected bug `judge_after_pause`.
+/// does this only with the injected bug `suspect_after_pause`.
 const MAX_PERIODS_REPLAYED_AFTER_PAUSE: u64 = 1_000;
 
 impl Member {
     pub(super) fn on_period_timer(&mut self, context: &mut Context<'_>) {
         let late = context.monotonic_time().since(self.period_ends_at);
         let (slack, period) = (context.settings().local_pause_threshold(), context.settings().period);
-        if late > slack && !context.settings().potholes.judge_after_pause {
+        if late > slack && !context.settings().potholes.suspect_after_pause {
             return self.on_local_pause(late, context);
         }
         if late > slack {
@@ -49,7 +49,7 @@ impl Member {
     /// Handles a timer that fired `timer_delay` after its deadline because this member was paused or overloaded. Acks may have arrived
     /// that it has not processed yet, so it suspects nobody and probes the same target again.
     pub(super) fn on_local_pause(&mut self, timer_delay: Span, context: &mut Context<'_>) {
-        context.report_fact(Fact::Slept { late: timer_delay });
+        context.report_fact(Fact::PauseDetected { late: timer_delay });
         let (now, slack) = (context.monotonic_time(), context.settings().local_pause_threshold());
         context.rule("pause", || {
             let late = timer_delay.rounded();
@@ -63,7 +63,8 @@ impl Member {
     fn explain_why_declared_dead(&self, member: ActorId, context: &mut Context<'_>) {
         let Some(belief) = self.membership.get(&member) else { return };
         let Some(heard) = self.heartbeat_histories.get(&member) else { return };
-        let (now, &Settings { detector, silence, phi, .. }) = (context.monotonic_time(), context.settings());
+        let (now, &Settings { detector, heartbeat_timeout, phi_threshold, .. }) =
+            (context.monotonic_time(), context.settings());
         let rule = if detector == Swim { "confirm" } else { "silence" };
         context.rule(rule, || {
             let reason = match detector {
@@ -73,11 +74,11 @@ impl Member {
                     let waited = pluralize(self.completed_periods - since, "period");
                     format!("it has not refuted a suspicion by {accusers} within {waited}")
                 }
-                FixedTimeout => {
+                Timeout => {
                     let age = heard.silence_duration(now).rounded();
-                    format!("its last heartbeat arrived {age} ago (the timeout is {silence})")
+                    format!("its last heartbeat arrived {age} ago (the timeout is {heartbeat_timeout})")
                 }
-                PhiAccrual => format!("φ has reached {} (the threshold is {phi})", heard.phi),
+                Phi => format!("φ has reached {} (the threshold is {phi_threshold})", heard.phi),
             };
             format!("declares {member} dead, because {reason}")
         });
@@ -112,7 +113,7 @@ impl Member {
             self.explain_why_declared_dead(member, context);
             let Some(belief) = self.membership.get_mut(&member) else { continue };
             accuse(belief, member, Dead);
-            context.report_fact(Fact::Buries { about: member, number });
+            context.report_fact(Fact::DeclaresDead { about: member, number });
             self.queue_gossip(member, context);
         }
     }

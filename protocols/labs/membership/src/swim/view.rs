@@ -13,9 +13,11 @@ pub(super) fn describe_actor(actor: ActorId, state: Option<&Actor>, durable: &Du
         Some(Actor::Client(client)) => {
             client.fill_view(view, |_| "work".to_owned());
             let alive = join_with(client.memory.live_members.iter(), " ");
-            view.add_field("alive", "known live members", alive, "answered");
+            view.add_field("alive", "known live members", alive, "response-received");
         }
-        None if durable.number > 0 => view.add_field("number", "incarnation on disk", durable.number, ""),
+        None if durable.number > 0 => {
+            view.add_field("incarnation", "incarnation on disk", durable.number, "")
+        }
         None => {}
     }
 }
@@ -43,13 +45,18 @@ fn describe_member(actor: ActorId, member: &Member, view: &mut ActorView) {
     view.add_field("alive", "live members", join_with(&alive, " "), "returns");
     let listed = |members: &[ActorId]| (!members.is_empty()).then(|| join_with(members, " "));
     view.add_field_if_some("suspects", "suspected members", listed(&suspects), "suspects");
-    view.add_field_if_some("dead", "dead members", listed(&dead), "buries");
-    view.add_field("number", "incarnation", member.incarnation(), "refutes");
+    view.add_field_if_some("dead", "dead members", listed(&dead), "declares-dead");
+    view.add_field("incarnation", "incarnation", member.incarnation(), "refutes");
     let target = member.unacknowledged_probe_target();
     view.add_field_if_some("pinged", "waiting for an ack from", target, "pings");
     let rising = member.phi_by_member().filter(|(_, phi)| *phi > 0);
     let phis = join_with(rising.map(|(about, phi)| format!("{about} {phi}")), ", ");
-    view.add_field_if_some("phi", "φ at the last check", Some(phis).filter(|it| !it.is_empty()), "looks");
+    view.add_field_if_some(
+        "phi",
+        "φ at the last check",
+        Some(phis).filter(|it| !it.is_empty()),
+        "period-starts",
+    );
 }
 
 /// Builds the panel that shows the membership lists as a table. Each row holds one member's beliefs, with a column for each

@@ -28,7 +28,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Whiteb
     let is_uneventful = lanes.lanes.iter().all(|lane| lane.points.is_empty() && lane.bars.is_empty());
 
     let mut panels = vec![beliefs];
-    let has_timeout = cluster.settings.detector == FailureDetector::FixedTimeout;
+    let has_timeout = cluster.settings.detector == FailureDetector::Timeout;
     if has_timeout || past.is_requested("heartbeats") {
         panels.push(heartbeats::panel(cluster, past, (lanes.start_time, lanes.end_time)));
     }
@@ -66,7 +66,7 @@ fn status_matrix_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, stuck
     grid.push_row(DiagramItem::new("actual state", Plain), actual_states);
     let incarnations = past.subject("incarnations").unwrap_or("on");
     let mut mistake = None;
-    let crash_is_overdue = is_illustrating_violation_of(past, CrashesEventuallyDetected);
+    let crash_is_overdue = is_illustrating_violation_of(past, Completeness);
     for (member, own_state) in members.clone().zip(&truth) {
         let heading = DiagramItem::new(&format!("member {member}"), state_style(own_state));
         let mut row = GridRow::new(heading.selecting(member));
@@ -92,7 +92,7 @@ fn status_matrix_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>, stuck
     let panel = Panel::new("Membership lists: who believes what", Diagram::Grid(grid))
         .with_id("beliefs")
         .with_subject("incarnations", &incarnations);
-    let is_lasting = is_illustrating_violation_of(past, HealthyMembersRejoin);
+    let is_lasting = is_illustrating_violation_of(past, EventualAccuracy);
     let prefix = if is_lasting { "Long after all faults healed," } else { "False belief:" };
     match mistake {
         Some(mistake) => panel.with_note(&format!("{prefix} {mistake}"), Violation),
@@ -116,9 +116,9 @@ fn probes_panel(cluster: &Cluster<'_, Swim>, past: &TraceSoFar<'_>) -> Panel {
     for (id, _, kind) in past.messages_with_ids(period) {
         let (label, style) = match kind {
             "ping" => ("ping", ItemStyle::SeriesColour(0)),
-            "ack" | "reached" => ("ack", ALIVE_STYLE),
-            "ask" => ("ping-req", InTransition),
-            "beat" => ("", ItemStyle::SeriesColour(0)),
+            "ack" | "indirect-ack" => ("ack", ALIVE_STYLE),
+            "ping-req" => ("ping-req", InTransition),
+            "heartbeat" => ("", ItemStyle::SeriesColour(0)),
             _ => continue,
         };
         past.add_message(&mut lanes, id, DiagramItem::new(label, style));
@@ -142,7 +142,7 @@ fn suspicion_timeline_with_note(
         let Some(lane) = lanes.lanes.get_mut(lane_index(member)) else { continue };
         let violates = |invariant| at == past.time_in_view() && is_illustrating_violation_of(past, invariant);
         let (text, style) = match fact {
-            Suspects { about, .. } | Buries { about, .. } if violates(NoSuspicionFromOwnPause) => {
+            Suspects { about, .. } | DeclaresDead { about, .. } if violates(PauseAwareness) => {
                 if note.is_some() {
                     continue;
                 }
@@ -159,7 +159,7 @@ fn suspicion_timeline_with_note(
                 (label, Violation)
             }
             Returns { about, number } | Renews { about, number } | HearsSuspect { about, number }
-                if violates(NoRevivalByStaleGossip) && note.is_none() =>
+                if violates(MonotonicIncarnations) && note.is_none() =>
             {
                 note = Some(format!(
                     "Stale gossip with incarnation {number} made {member} revive {about}, which it knew to be dead."
@@ -167,7 +167,7 @@ fn suspicion_timeline_with_note(
                 (format!("revives {about}"), Violation)
             }
             Suspects { about, .. } => (format!("suspects {about}"), InTransition),
-            Buries { about, .. } => (format!("declares {about} dead"), Plain),
+            DeclaresDead { about, .. } => (format!("declares {about} dead"), Plain),
             Refutes { .. } => ("refutes".to_owned(), ALIVE_STYLE),
             Begins { number } if at > Time::ZERO => {
                 (format!("restarts at incarnation {number}"), ALIVE_STYLE)
@@ -209,7 +209,7 @@ fn with_partition_lane(past: &TraceSoFar<'_>, mut lanes: Swimlanes) -> Swimlanes
 /// first violation if it was recent, and otherwise the present.
 fn members_declared_dead_by(past: &TraceSoFar<'_>, member: ActorId) -> Vec<ActorId> {
     let verdict = |(_, actor, fact): (Time, ActorId, &Fact)| match fact {
-        Fact::Buries { about, .. } if actor == member => Some(*about),
+        Fact::DeclaresDead { about, .. } if actor == member => Some(*about),
         _ => None,
     };
     let mut dead: Vec<_> =
@@ -242,14 +242,14 @@ fn add_disk_stall_bars(settings: &Settings, past: &TraceSoFar<'_>, lanes: &mut S
         let stopped =
             states.iter().find(|it| matches!(it.2, TimelineActorState::Down | TimelineActorState::Paused));
         let to = stopped.map_or(to, |(since, ..)| *since);
-        let is_gray = is_illustrating_violation_of(past, AckImpliesNoStuckJobs)
-            && (from..=to).contains(&past.time_in_view());
+        let is_gray =
+            is_illustrating_violation_of(past, NoGrayFailure) && (from..=to).contains(&past.time_in_view());
         let lane = lanes.lanes.get_mut(lane_index(member))?;
         if is_gray || is_long(from, to) {
             let style = if is_gray { Violation } else { Down };
             lane.add_bar(from, to, DiagramItem::new("jobs stuck on disk", style));
         }
-        let is_ack = |fact: &Fact| matches!(fact, Fact::Reaches { about, .. } if *about == member);
+        let is_ack = |fact: &Fact| matches!(fact, Fact::AckReceived { about, .. } if *about == member);
         let acks = facts.clone().filter(|(at, _, fact)| is_gray && (from..=to).contains(at) && is_ack(fact));
         let acks: Vec<Time> = acks.map(|(at, ..)| at).collect();
         let Some(last) = acks.last() else { continue };

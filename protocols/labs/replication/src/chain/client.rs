@@ -55,7 +55,7 @@ impl Requests for ClientState {
     fn begin(&mut self, request: &ClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let write_server = self.last_write_server.or(Some(ActorId::node(1)));
         let (function, input, known) = match &request.ask {
-            Get { .. } if context.settings().reads == ReadPolicy::AnyReplica => ("read", None, None),
+            Get { .. } if context.settings().reads == ReadPolicy::Any => ("read", None, None),
             Get { .. } => ("read", None, self.last_read_server),
             Put { value, .. } => ("write", Some(value.to_value()), write_server),
         };
@@ -78,7 +78,7 @@ impl Requests for ClientState {
                 format!("tries {}, because it got no result before its timeout", pending.node)
             });
         } else if !self.leader_search.was_redirected() {
-            context.report_fact(Fact::Asked { text, node: pending.node });
+            context.report_fact(Fact::RequestSent { text, node: pending.node });
         }
         let ask = pending.request.ask.clone();
         context.send(pending.node, Message::Request { number: pending.number, ask });
@@ -114,7 +114,7 @@ impl Requests for ClientState {
             }
             ClientResponse::Elsewhere(_) => return,
         };
-        context.report_fact(Fact::Answered { text, answer: answer_label, node: from, wrote });
+        context.report_fact(Fact::ResponseReceived { text, answer: answer_label, node: from, wrote });
         client.complete_request(pending.id, OperationOutcome::Ok, output, from, context);
     }
 }

@@ -39,7 +39,7 @@ impl ChainConfig {
     pub fn downstream_of(&self, node: ActorId, topology: Topology) -> &[ActorId] {
         match (topology, self.index_of(node)) {
             (Topology::Chain, Some(index)) => self.members.get(index + 1..index + 2).unwrap_or_default(),
-            (Topology::PrimaryBackup, Some(0)) => &self.members[1..],
+            (Topology::Primary, Some(0)) => &self.members[1..],
             _ => &[],
         }
     }
@@ -57,8 +57,8 @@ impl ChainConfig {
             (Topology::Chain, 0) => ReplicaRole::Head,
             (Topology::Chain, _) if index + 1 == self.members.len() => ReplicaRole::Tail,
             (Topology::Chain, _) => ReplicaRole::Middle,
-            (Topology::PrimaryBackup, 0) => ReplicaRole::Primary,
-            (Topology::PrimaryBackup, _) => ReplicaRole::Standby,
+            (Topology::Primary, 0) => ReplicaRole::Primary,
+            (Topology::Primary, _) => ReplicaRole::Standby,
         }
     }
 }
@@ -92,7 +92,7 @@ impl ReplicaRole {
             ReplicaRole::Tail => "tail",
             ReplicaRole::Primary => "primary",
             ReplicaRole::Standby => "standby",
-            ReplicaRole::OnlyReplica => "only copy",
+            ReplicaRole::OnlyReplica => "only replica",
             ReplicaRole::Removed => "removed",
         }
     }
@@ -118,8 +118,7 @@ pub enum Topology {
     /// Each replica forwards writes to the next, and the tail replies (van Renesse and Schneider 2004, section 3).
     Chain,
     /// The primary sends writes to all standbys and replies itself (section 4).
-    #[named("primary")]
-    PrimaryBackup,
+    Primary,
 }
 
 #[cfg(test)]
@@ -130,7 +129,7 @@ mod tests {
     fn writes_go_from_source_to_followers() {
         let nodes: Arc<[ActorId]> = (1..=4).map(ActorId::node).collect();
         let config = ChainConfig { number: 1, members: nodes, fresh: None };
-        for copies in [Topology::Chain, Topology::PrimaryBackup] {
+        for copies in [Topology::Chain, Topology::Primary] {
             let mut reached = 1;
             for node in config.members.iter() {
                 for follower in config.downstream_of(*node, copies) {

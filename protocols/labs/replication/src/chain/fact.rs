@@ -14,11 +14,11 @@ pub enum Fact {
     #[says("{me} is {role} in configuration {config}, with {writes} in its log", role = describe_role(*post), writes = format_write_count(last.place))]
     #[values(post.id(), config, last.place, last.config)]
     #[role(post.display_role(*config))]
-    Stands { post: ReplicaRole, config: u64, last: WriteId },
+    RoleAssigned { post: ReplicaRole, config: u64, last: WriteId },
     /// A server appended a write to its log. `from` is the sender, or `None` at the server that ordered the write.
     #[says("{me} {}", describe_append(*id, text, *from))]
     #[values(id.place, text, from, id.config)]
-    Takes { id: WriteId, text: Arc<str>, from: Option<ActorId> },
+    Appended { id: WriteId, text: Arc<str>, from: Option<ActorId> },
     /// A server's commit position advanced. Every replica, or as many as the primary waits for, has the writes up to `place`.
     #[says("{me} {}", describe_commit(*place))]
     Committed { place: u64 },
@@ -28,14 +28,13 @@ pub enum Fact {
     Copied { from: ActorId, has: u64, dropped: u64 },
     #[says("{me} asks {judge} which version is committed before serving {client}'s read")]
     #[values(client, judge)]
-    Asks { client: ActorId, judge: ActorId },
+    VersionQuery { client: ActorId, judge: ActorId },
     /// A server refused a read because its lease has expired, so it may have been removed.
     #[says("{me} stops serving reads, because its lease from the manager has expired")]
     #[matters]
-    #[named("no-lease")]
-    LeaseExpired,
+    NoLease,
     #[says("{me} recognises request {number} from {client} as a duplicate")]
-    Recognised { client: ActorId, number: u64 },
+    DuplicateDetected { client: ActorId, number: u64 },
 
     /// The manager announced a configuration.
     #[says("{me} starts configuration {number} with {members}", number = config.number, members = join_as_prose_list(config.members.iter()))]
@@ -57,7 +56,7 @@ pub enum Fact {
     Promotes { node: ActorId, before: ActorId, lacks: u64 },
 
     #[says("{me} sends the request “{text}” to {node}")]
-    Asked { text: Arc<str>, node: ActorId },
+    RequestSent { text: Arc<str>, node: ActorId },
     #[says("{me} resends the request “{text}” to {node}")]
     Retried { text: Arc<str>, node: ActorId },
     /// A client received a response from `node`. `text` describes the request, and `answer` is the result. `wrote` is the ID of
@@ -65,12 +64,12 @@ pub enum Fact {
     #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(answer))]
     #[values(text, answer, node, wrote.place, wrote.config)]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, wrote: WriteId },
+    ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId, wrote: WriteId },
     #[says("{me} gives up on the request “{text}” without learning its outcome")]
     #[matters]
     GaveUp { text: Arc<str> },
     /// The manager rejected a `promote` command, for the given `reason`.
-    #[says("{me} rejects the command: {}", super::names::DISPLAY_NAMES.reword(reason))]
+    #[says("{me} rejects the command: {}", reason)]
     #[matters]
     Declined { reason: Arc<str> },
 }

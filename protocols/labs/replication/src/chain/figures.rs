@@ -8,8 +8,8 @@ use sim::prelude::figures::*;
 const WRITE_LATENCY_CURVE_NAME: &str = "write";
 const READ_LATENCY_CURVE_NAME: &str = "read";
 const FAILOVER_OUTAGE_CURVE_NAME: &str = "outage";
-const ALL_REPLICA_READS_CURVE_NAME: &str = "any copy";
-const TAIL_READS_CURVE_NAME: &str = "the tail alone";
+const ALL_REPLICA_READS_CURVE_NAME: &str = "reads at any replica (CRAQ)";
+const TAIL_READS_CURVE_NAME: &str = "reads at the tail only";
 
 const REPLICA_COUNT_AXIS: Axis = Axis::linear("replicas", "");
 
@@ -65,14 +65,14 @@ sim::figures! {
 /// Returns the base setup for this file's simulated measurements: a cluster with no background load, fsync latency or processing
 /// time.
 fn idle_cluster_experiment() -> Experiment {
-    Experiment::new(&super::LAB).set("load=off sync_min=0s sync_max=0s work=0s")
+    Experiment::new(&super::LAB).set("load=off sync_min=0s sync_max=0s processing_time=0s")
 }
 
 /// Measures the latency of one write and one read in a chain of 2, 3 or 10 replicas, for `chain_length_index` 0, 1 or 2. Returns
 /// a point for the write and one for the read, with the chain length as x and milliseconds as y.
 fn measure_read_write_latency(chain_length_index: u32) -> Vec<CurvePoint> {
     let replica_count = [2, 3, 10][chain_length_index.min(2) as usize];
-    let costs = "latency_min=1ms latency_max=1ms update=50ms difference=20ms query=5ms";
+    let costs = "latency_min=1ms latency_max=1ms write_time=50ms replay_time=20ms read_time=5ms";
     let trace = idle_cluster_experiment()
         .set(&format!("{costs} nodes={replica_count}"))
         .commands(["1s put c1 list=milk", &format!("2s get c1 list to n{replica_count}")])
@@ -92,11 +92,11 @@ fn measure_read_throughput(point_index: u32) -> Vec<CurvePoint> {
         (0..20 * seconds + 5).map(move |_| format!("1ms get c{client} list to n{node}"))
     });
     let measures = idle_cluster_experiment()
-        .set("latency_min=0s latency_max=0s query=48657us clients=12 timeout=60s give_up=600s")
+        .set("latency_min=0s latency_max=0s read_time=48657us clients=12 timeout=60s client_deadline=600s")
         .set(&format!("nodes={replica_count} reads={}", if curve == 0 { "any" } else { "one" }))
         .commands(requests)
         .measure(Span::secs(seconds), measure);
-    vec![(curve, f64::from(replica_count), measures.answered * 1_000.0)]
+    vec![(curve, f64::from(replica_count), measures.throughput * 1_000.0)]
 }
 
 /// Crashes a server during a write: the head, tail, primary or a standby for `scenario_index` 0 to 3. Returns one point: the time
@@ -106,7 +106,7 @@ fn measure_failover_outage(scenario_index: u32) -> Vec<CurvePoint> {
     let (scheme, victim) =
         [("chain", 1), ("chain", 3), ("primary", 1), ("primary", 3)][scenario_index.min(3) as usize];
     let trace = idle_cluster_experiment()
-        .set(&format!("latency_min=10ms latency_max=10ms copies={scheme}"))
+        .set(&format!("latency_min=10ms latency_max=10ms topology={scheme}"))
         .commands(["1s put c1 list=milk", &format!("1015ms crash n{victim}")])
         .run(Span::secs(3));
     let first_after = |since: Time, test: fn(&Fact) -> bool| {
@@ -114,7 +114,7 @@ fn measure_failover_outage(scenario_index: u32) -> Vec<CurvePoint> {
     };
     let decided = first_after(Time::millis(1_015), |fact| matches!(fact, Fact::Configures { .. }));
     // A chain that lost its head resumes when the new head takes over. The others resume when the write commits.
-    let takes_over = |fact: &Fact| matches!(fact, Fact::Stands { .. });
+    let takes_over = |fact: &Fact| matches!(fact, Fact::RoleAssigned { .. });
     let commits = |fact: &Fact| matches!(fact, Fact::Committed { .. });
     let resumes: fn(&Fact) -> bool = if scenario_index == 0 { takes_over } else { commits };
     let took = decided.and_then(|decided| Some(first_after(decided, resumes)?.since(decided)));

@@ -54,9 +54,9 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let always = |guarantee| GuaranteeClaim::always(guarantee, &tolerated);
     let mut claims = Vec::new();
     if settings.waits_for_all_replicas() {
-        claims.extend(["linearizable", Invariant::AckedWriteSurvives.name()].map(always));
+        claims.extend(["linearizable", Invariant::Durability.name()].map(always));
     }
-    claims.push(always(Invariant::ExactlyOnceInOrder.name()));
+    claims.push(always(Invariant::UpdatePropagation.name()));
     if settings.can_guarantee_progress() && !settings.lacks_required_standby() {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &tolerated));
     }
@@ -72,9 +72,9 @@ pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
     let servers: Vec<ActorId> = settings.server_ids().collect();
     let mut columns = vec![client_ids(settings.clients)];
-    match settings.copies {
+    match settings.topology {
         Topology::Chain => columns.extend(servers.iter().map(|server| vec![*server])),
-        Topology::PrimaryBackup => columns.extend([vec![servers[0]], servers[1..].to_vec()]),
+        Topology::Primary => columns.extend([vec![servers[0]], servers[1..].to_vec()]),
     }
     columns.push(vec![settings.manager_id()]);
     columns.retain(|column| !column.is_empty());
@@ -91,26 +91,31 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
-    let is_chain = settings.copies == Topology::Chain;
+    let mut notes = SettingNotes::new(parameters);
+    let is_chain = settings.topology == Topology::Chain;
     if is_chain {
         let wait = "a chain always waits for every replica";
         let promote = "the next server in the chain always replaces a failed head";
-        notes.note_if_overridden("wait", "copies", wait);
-        notes.note_if_overridden("promote", "copies", promote);
+        notes.note_if_overridden("sync_standbys", "topology", wait);
+        notes.note_if_overridden("promote", "topology", promote);
     }
     if settings.lacks_required_standby() {
-        notes.add_note("{wait} needs a standby, but {nodes} leaves none, so no write is ever acknowledged.");
-    }
-    if settings.dead_after <= settings.beat {
         notes.add_note(
-            "{dead_after} is not longer than {beat}, so read leases expire between two heartbeats and the \
+            "{sync_standbys} needs a standby, but {nodes} leaves none, so no write is ever acknowledged.",
+        );
+    }
+    if settings.failure_timeout <= settings.heartbeat_interval {
+        notes.add_note(
+            "{failure_timeout} is not longer than {heartbeat_interval}, so read leases expire between two heartbeats and the \
              manager may remove healthy servers.",
         );
     }
-    if settings.potholes.ok_from_head && !is_chain && settings.wait != StandbyAckPolicy::NoStandby {
+    if settings.potholes.ack_before_replication
+        && !is_chain
+        && settings.sync_standbys != StandbyAckPolicy::NoStandby
+    {
         let behaviour = "the primary acknowledges each write without waiting for a standby";
-        notes.note_if_overridden("wait", "ok_from_head", behaviour);
+        notes.note_if_overridden("sync_standbys", "ack_before_replication", behaviour);
     }
     notes.into_notes()
 }
@@ -125,9 +130,11 @@ mod tests {
             let mut parameters = Parameters::defaults(Settings::PARAMETERS);
             set.split(' ').for_each(|set| parameters.assign(set).unwrap());
             let claims = claimed_guarantees(&Settings::read(&parameters));
-            claims.iter().any(|claim| claim.guarantee == Invariant::AckedWriteSurvives.name())
+            claims.iter().any(|claim| claim.guarantee == Invariant::Durability.name())
         };
-        assert!(claimed("copies=chain wait=none") && claimed("copies=primary"));
-        assert!(!claimed("copies=primary wait=none") && !claimed("copies=primary wait=one"));
+        assert!(claimed("topology=chain sync_standbys=none") && claimed("topology=primary"));
+        assert!(
+            !claimed("topology=primary sync_standbys=none") && !claimed("topology=primary sync_standbys=one")
+        );
     }
 }

@@ -38,7 +38,7 @@ impl ConfigManager {
             manager.persist_config(context);
         }
         context.report_fact(Fact::Configures { config: manager.config.clone() });
-        context.set_timer(Timer::Heartbeat, context.settings().beat);
+        context.set_timer(Timer::Heartbeat, context.settings().heartbeat_interval);
         manager
     }
 
@@ -62,7 +62,10 @@ impl ConfigManager {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Alive { config, has: log_position, whole, sent } } => {
+            Event::Message {
+                from,
+                message: Message::Heartbeat { config, has: log_position, whole, sent },
+            } => {
                 self.last_heartbeat_by_server
                     .insert(from, ReceivedHeartbeat { received_at: context.monotonic_time(), log_position });
                 if whole && config == self.config.number && self.config.fresh == Some(from) {
@@ -74,7 +77,7 @@ impl ConfigManager {
             }
             Event::Timer(Timer::Heartbeat) => {
                 self.reconfigure_if_needed(context);
-                context.set_timer(Timer::Heartbeat, context.settings().beat);
+                context.set_timer(Timer::Heartbeat, context.settings().heartbeat_interval);
             }
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             Event::LabCommand { words, .. } => {
@@ -87,11 +90,11 @@ impl ConfigManager {
     }
 
     /// Makes `node` the primary in a manual failover, or reports why it cannot. The old primary becomes a standby. If writes wait
-    /// for all standbys (`wait=all`), the new primary therefore commits nothing until the old one has stepped down.
+    /// for all standbys (`sync_standbys=all`), the new primary therefore commits nothing until the old one has stepped down.
     fn on_promote_command(&mut self, node: ActorId, context: &mut Context<'_>) {
         let Some(old_leader) = self.config.head_or_primary() else { return };
-        let reason = if context.settings().copies == Topology::Chain {
-            "a chain has no standby to promote; set copies=primary".to_owned()
+        let reason = if context.settings().topology == Topology::Chain {
+            "a chain has no standby to promote; set topology=primary".to_owned()
         } else if node == context.me() {
             format!("{node} is the manager and has no copy of the data")
         } else if node == old_leader {
@@ -120,7 +123,7 @@ impl ConfigManager {
     /// since the manager started, the timeout counts from that start, because one may have arrived just before a restart.
     fn has_timed_out(&self, node: ActorId, context: &Context<'_>) -> bool {
         let heard = self.last_heartbeat_by_server.get(&node).map_or(self.started_at, |told| told.received_at);
-        context.monotonic_time().since(heard) > context.settings().dead_after
+        context.monotonic_time().since(heard) > context.settings().failure_timeout
     }
 
     fn reconfigure_if_needed(&mut self, context: &mut Context<'_>) {
@@ -151,7 +154,7 @@ impl ConfigManager {
         mut remaining: Vec<ActorId>,
         context: &mut Context<'_>,
     ) {
-        let (topology, timeout) = (context.settings().copies, context.settings().dead_after);
+        let (topology, timeout) = (context.settings().topology, context.settings().failure_timeout);
         for node in failed {
             context.report_fact(Fact::Removes { node: *node, post: self.config.role_of(*node, topology) });
             context.rule("remove", || {
@@ -160,7 +163,7 @@ impl ConfigManager {
         }
         if let Some(old_leader) = self.config.head_or_primary().filter(|first| failed.contains(first)) {
             let promote = context.settings().promote;
-            let by_log = topology == Topology::PrimaryBackup && promote == PromotionPolicy::LongestLog;
+            let by_log = topology == Topology::Primary && promote == PromotionPolicy::Newest;
             let candidates = (0..remaining.len()).filter(|at| Some(remaining[*at]) != self.config.fresh);
             let position = |at: &usize| self.reported_position(remaining[*at]);
             // In a chain, the next server has everything that its successors have.

@@ -13,11 +13,11 @@ sim::measures! {
     /// The number of acknowledged writes that a later head or primary did not have.
     lost = count_lost_writes(trace) as f64;
     /// The longest period in which no write was acknowledged.
-    unanswered in "ms" = trace.observed_outage(end, |it| it.function == "write").map_or(f64::NAN, Span::milliseconds);
+    write_outage in "ms" = trace.observed_outage(end, |it| it.function == "write").map_or(f64::NAN, Span::milliseconds);
     /// The average time that a write takes to get from the head or primary to another replica.
     lag in "ms" = replication_lags_ms(trace).mean();
     /// Requests completed per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// The median latency of successful requests.
     latency_p50 in "ms" = answers.latency_percentile_ms(50);
     /// The 99th percentile latency of successful requests.
@@ -29,11 +29,13 @@ sim::measures! {
 fn count_lost_writes(trace: &Trace) -> u64 {
     let mut detector = LostWriteDetector::default();
     let losses = trace.facts_of_type::<Fact>().map(|(_, node, fact)| match *fact {
-        Fact::Stands { post, config, last } => {
+        Fact::RoleAssigned { post, config, last } => {
             detector.record_role_change(node, post.is_leader(), config, last)
         }
-        Fact::Takes { id, from: None, .. } => detector.record_ordered_write(node, id),
-        Fact::Answered { wrote, .. } if wrote.place > 0 => detector.record_ack_detecting_loss(wrote).into(),
+        Fact::Appended { id, from: None, .. } => detector.record_ordered_write(node, id),
+        Fact::ResponseReceived { wrote, .. } if wrote.place > 0 => {
+            detector.record_ack_detecting_loss(wrote).into()
+        }
         _ => 0,
     });
     losses.sum()
@@ -43,7 +45,7 @@ fn count_lost_writes(trace: &Trace) -> u64 {
 fn replication_lags_ms(trace: &Trace) -> Samples {
     let (mut ordered, mut lags) = (SortedMap::new(), Samples::default());
     for (at, _, fact) in trace.facts_of_type() {
-        let Fact::Takes { id, from, .. } = fact else { continue };
+        let Fact::Appended { id, from, .. } = fact else { continue };
         if from.is_none() {
             ordered.insert(id.place, at);
         } else if let Some(since) = ordered.get(&id.place) {
@@ -53,7 +55,7 @@ fn replication_lags_ms(trace: &Trace) -> Samples {
     lags
 }
 
-pub(super) const LOG_LENGTH: PlottedQuantity = PlottedQuantity::fact_value_per_actor("takes", 0);
+pub(super) const LOG_LENGTH: PlottedQuantity = PlottedQuantity::fact_value_per_actor("appended", 0);
 
 sim::plots! {
     /// The number of writes in each replica's log. The gap between two curves is the replication lag.

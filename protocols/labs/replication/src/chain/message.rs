@@ -53,21 +53,21 @@ pub enum Message {
     /// after `last`.
     #[says("ack {}", last.place)]
     #[detail("the sender's log position is {}, and its commit position is {committed}{}", last.place, if *lacks { "; the sender requests the writes that it is missing" } else { "" })]
-    Has { config: u64, last: WriteId, committed: u64, lacks: bool },
+    Ack { config: u64, last: WriteId, committed: u64, lacks: bool },
     /// A snapshot of the sender's entire log, including the compacted values, for a follower that has diverged or needs writes
     /// that were compacted.
     #[says("snapshot at {}", history.last_write_id().place)]
     #[detail("a full copy of the data, up to log position {}", history.last_write_id().place)]
     #[asks]
     #[bytes(2_000)]
-    Copy { config: u64, history: Arc<WriteLog>, committed: u64 },
+    Snapshot { config: u64, history: Arc<WriteLog>, committed: u64 },
 
     /// Asks the tail or primary for its commit position (a "version query" in CRAQ). A replica sends this when it must read a key
     /// whose newest value may be uncommitted. `ticket` is the query's ID, which the response echoes.
     #[says("version query")]
     #[detail("asks which writes are committed")]
     #[asks]
-    Which { config: u64, ticket: u64 },
+    VersionQuery { config: u64, ticket: u64 },
     #[says("committed: {place}")]
     #[detail("the commit position is {place}")]
     Committed { config: u64, ticket: u64, place: u64 },
@@ -78,7 +78,7 @@ pub enum Message {
     #[detail("heartbeat in configuration {config}, at log position {has}")]
     #[asks]
     #[routine]
-    Alive { config: u64, has: u64, whole: bool, sent: Time },
+    Heartbeat { config: u64, has: u64, whole: bool, sent: Time },
     /// The manager's current configuration. In response to a heartbeat, `since` echoes its send time, from which the read lease
     /// runs.
     #[says("{config}")]

@@ -33,11 +33,11 @@
 //! A primary that waits for one standby or none gives weaker guarantees: `lost_writes` counts the acknowledged writes that the next
 //! primary lacks. Redis controls this with `WAIT`, and PostgreSQL with `synchronous_commit`. Reads from the primary see a write
 //! once enough standbys have it, as in PostgreSQL. Redis shows it before `WAIT` returns, and the replicas of both systems show
-//! whatever they have, which is the pothole `read_newest`. Like Redis Sentinel, the manager chooses a new primary from the
+//! whatever they have, which is the pothole `read_uncommitted`. Like Redis Sentinel, the manager chooses a new primary from the
 //! servers' latest reports instead of querying them as in §4, so even the most up-to-date candidate may lack a write that a
 //! standby acknowledged.
 //!
-//! With `wait=one` a primary that has no standby blocks writes, as PostgreSQL does; with `wait=semi-sync` it falls back to
+//! With `sync_standbys=one` a primary that has no standby blocks writes, as PostgreSQL does; with `sync_standbys=semi-sync` it falls back to
 //! asynchronous replication, as MySQL does. The command `promote n3` is a manual failover, like Redis's `SENTINEL FAILOVER`: it
 //! does not wait for the standby to catch up.
 //!
@@ -94,14 +94,10 @@ pub enum Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// The heartbeat tick. Servers send heartbeats and retransmit, and the manager checks for failed servers.
-    #[named("beat")]
     Heartbeat,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 // The nodes are the servers plus the manager.
@@ -134,7 +130,7 @@ impl Protocol for ChainLab {
     }
 
     fn other_plot_sources(quantity: PlottedQuantity) -> &'static [(&'static str, u8)] {
-        if quantity == measure::LOG_LENGTH { &[("stands", 2), ("copied", 1)] } else { &[] }
+        if quantity == measure::LOG_LENGTH { &[("role-assigned", 2), ("copied", 1)] } else { &[] }
     }
 
     fn check_verb(verb: &str, arguments: &[Arc<str>]) -> Result<(), String> {

@@ -25,7 +25,7 @@ impl sim::Monitor<ChainLab> for Monitor {
         Self {
             lost_write_detector: Arc::default(),
             config_and_position_by_server: SortedMap::new(),
-            topology: settings.copies,
+            topology: settings.topology,
         }
     }
 
@@ -39,11 +39,11 @@ impl sim::Monitor<ChainLab> for Monitor {
     ) {
         Invariant::report_coverage(fact, report);
         match fact {
-            Fact::Stands { post, config, last } => {
+            Fact::RoleAssigned { post, config, last } => {
                 self.config_and_position_by_server.insert(actor, (*config, last.place));
                 let detector = self.lost_write_detector_mut();
                 let lost = detector.record_role_change(actor, post.is_leader(), *config, *last);
-                report.violation_if(lost > 0, AckedWriteSurvives, || {
+                report.violation_if(lost > 0, Durability, || {
                     let log = format_write_count(last.place);
                     let lacks = detector.describe_lost_writes(lost);
                     format!(
@@ -55,10 +55,10 @@ impl sim::Monitor<ChainLab> for Monitor {
                     self.check_successor_not_ahead(actor, server.config(), report);
                 }
             }
-            &Fact::Takes { id: id @ WriteId { place, .. }, ref text, from } => {
+            &Fact::Appended { id: id @ WriteId { place, .. }, ref text, from } => {
                 let progress = self.config_and_position_by_server.entry(actor).or_default();
                 let before = std::mem::replace(&mut progress.1, place);
-                report.violation_if(place != before + 1, ExactlyOnceInOrder, || match place == before {
+                report.violation_if(place != before + 1, UpdatePropagation, || match place == before {
                     true => format!("{actor} applied write {before} twice"),
                     false => {
                         format!("{actor} applied write {place} out of order, directly after write {before}")
@@ -69,17 +69,17 @@ impl sim::Monitor<ChainLab> for Monitor {
                 let overwrites =
                     from.is_none() && self.lost_write_detector_mut().record_ordered_write(actor, id) > 0;
                 let sentence = || format!("{actor} overwrote an acknowledged write at log position {place}");
-                report.violation_if(overwrites, AckedWriteSurvives, sentence);
+                report.violation_if(overwrites, Durability, sentence);
                 // The new value is left out, because a story would mistake it for the lost write.
                 report.concerns(&(actor, id, self.lost_write_detector.last_acked_request()));
             }
             Fact::Copied { has, .. } => {
                 self.config_and_position_by_server.entry(actor).or_default().1 = *has;
-                report.goal_reached(SometimesServerRejoin);
+                report.goal_reached(ServerRejoins);
             }
-            Fact::Answered { text, node, wrote, .. } if wrote.place > 0 => {
+            Fact::ResponseReceived { text, node, wrote, .. } if wrote.place > 0 => {
                 self.lost_write_detector_mut().label_ack(*wrote, text);
-                report.violation_if(self.lost_write_detector_mut().record_ack_detecting_loss(*wrote), AckedWriteSurvives, || {
+                report.violation_if(self.lost_write_detector_mut().record_ack_detecting_loss(*wrote), Durability, || {
                     format!(
                         "{node} acknowledged {actor}'s request “{text}”, but a newer head or primary does not \
                          have that write"
@@ -87,9 +87,9 @@ impl sim::Monitor<ChainLab> for Monitor {
                 });
                 report.concerns(&(actor, node, text, wrote, self.lost_write_detector.newest_leader_id()));
             }
-            Fact::Removes { post: ReplicaRole::Head, .. } => report.goal_reached(SometimesHeadRemoval),
-            Fact::Removes { post: ReplicaRole::Middle, .. } => report.goal_reached(SometimesMiddleRemoval),
-            Fact::Removes { post: ReplicaRole::Tail, .. } => report.goal_reached(SometimesTailRemoval),
+            Fact::Removes { post: ReplicaRole::Head, .. } => report.goal_reached(HeadRemoved),
+            Fact::Removes { post: ReplicaRole::Middle, .. } => report.goal_reached(MiddleServerRemoved),
+            Fact::Removes { post: ReplicaRole::Tail, .. } => report.goal_reached(TailRemoved),
             _ => {}
         }
     }
@@ -108,7 +108,7 @@ impl Monitor {
             if next_number == number && more > position {
                 let writes = format_write_count(position);
                 let sentence = format!("{next} has write {more}, but its predecessor {id} has only {writes}");
-                report.violation(ExactlyOnceInOrder, sentence);
+                report.violation(UpdatePropagation, sentence);
                 report.concerns(&(id, next, LogPosition { place: more }));
             }
         }
@@ -136,28 +136,25 @@ mod tests {
     }
 
     fn takes(place: u64) -> Fact {
-        Fact::Takes { id: WriteId { place, config: 1 }, text: "milk".into(), from: None }
+        Fact::Appended { id: WriteId { place, config: 1 }, text: "milk".into(), from: None }
     }
 
     fn leads(config: u64, has: u64) -> Fact {
-        Fact::Stands { post: ReplicaRole::Head, config, last: WriteId { place: has, config: 1 } }
+        Fact::RoleAssigned { post: ReplicaRole::Head, config, last: WriteId { place: has, config: 1 } }
     }
 
     #[test]
     fn an_acknowledged_write_that_the_next_head_lacks_is_lost() {
         let ok = |place| {
             let wrote = WriteId { place, config: 1 };
-            (ActorId::client(1), Fact::Answered { text: "milk".into(), answer: "ok".into(), node: N1, wrote })
+            (
+                ActorId::client(1),
+                Fact::ResponseReceived { text: "milk".into(), answer: "ok".into(), node: N1, wrote },
+            )
         };
         assert!(violations_after(&[ok(1), (N2, leads(2, 1))]).is_empty());
-        assert_eq!(
-            violations_after(&[ok(1), ok(2), (N2, leads(2, 1))]),
-            [Invariant::AckedWriteSurvives.name()]
-        );
-        assert_eq!(
-            violations_after(&[ok(1), (N2, leads(2, 1)), ok(2)]),
-            [Invariant::AckedWriteSurvives.name()]
-        );
+        assert_eq!(violations_after(&[ok(1), ok(2), (N2, leads(2, 1))]), [Invariant::Durability.name()]);
+        assert_eq!(violations_after(&[ok(1), (N2, leads(2, 1)), ok(2)]), [Invariant::Durability.name()]);
     }
 
     #[test]
@@ -165,7 +162,7 @@ mod tests {
         assert!(violations_after(&[(N2, takes(1)), (N2, takes(2))]).is_empty());
         for places in [[1, 1], [1, 3]] {
             let facts = places.map(|place| (N2, takes(place)));
-            assert_eq!(violations_after(&facts), [Invariant::ExactlyOnceInOrder.name()]);
+            assert_eq!(violations_after(&facts), [Invariant::UpdatePropagation.name()]);
         }
     }
 }

@@ -20,7 +20,7 @@ pub struct PendingRead {
 impl Server {
     /// Returns true if the server may serve reads: it is an up-to-date member with a valid lease.
     fn can_serve_reads(&self, context: &Context<'_>) -> bool {
-        context.settings().potholes.removed_still_answers
+        context.settings().potholes.no_read_lease
             || self.is_up_to_date_member(context.me()) && context.monotonic_time() < self.lease_expires_at
     }
 
@@ -51,12 +51,12 @@ impl Server {
 
     pub(super) fn on_get(&mut self, caller: ReplyTo, key: Arc<str>, context: &mut Context<'_>) {
         let (settings, ReplyTo { client, request_id }) = (context.settings(), caller);
-        let committer = self.config().tail_or_primary(settings.copies);
+        let committer = self.config().tail_or_primary(settings.topology);
         let decides_commits = committer == Some(context.me());
         let remote_committer = committer.filter(|_| !decides_commits);
         if !self.can_serve_reads(context) {
             if self.is_up_to_date_member(context.me()) {
-                context.report_fact(Fact::LeaseExpired);
+                context.report_fact(Fact::NoLease);
                 let ago = context.monotonic_time().since(self.lease_expires_at);
                 context.rule("read", || {
                     format!("refuses {client}'s read, because its lease expired {} ago", ago.rounded())
@@ -68,8 +68,8 @@ impl Server {
             }
             return self.reply_to_client(caller, ClientResponse::Elsewhere(remote_committer), context);
         }
-        let serves_reads = decides_commits || settings.reads == ReadPolicy::AnyReplica;
-        if !serves_reads && !settings.potholes.removed_still_answers {
+        let serves_reads = decides_commits || settings.reads == ReadPolicy::Any;
+        if !serves_reads && !settings.potholes.no_read_lease {
             context.rule("read", || {
                 format!("redirects {client}'s read, because only the tail or primary serves reads")
             });
@@ -77,7 +77,7 @@ impl Server {
         }
         let explains = context.is_replaying_for_explanation();
         let lapse = if explains { self.describe_missing_lease(context) } else { String::new() };
-        context.simulate_processing_time(settings.query);
+        context.simulate_processing_time(settings.read_time);
         let (newest, committed) = (self.log().last_write_position(&key), self.commit_position);
         let positions = || {
             if newest > committed {
@@ -86,7 +86,7 @@ impl Server {
                 format!("it has received no later write to the key, and its commit position is {committed}")
             }
         };
-        if context.settings().potholes.read_newest {
+        if context.settings().potholes.read_uncommitted {
             context.rule("read", || {
                 let check = if newest > committed { ", without checking that it is committed" } else { "" };
                 format!(
@@ -115,7 +115,7 @@ impl Server {
         let version_query_id = self.last_version_query_id;
         self.pending_reads.push(PendingRead { client, request_id, key, version_query_id });
         if let Some(judge) = remote_committer {
-            context.report_fact(Fact::Asks { client, judge });
+            context.report_fact(Fact::VersionQuery { client, judge });
         }
         self.send_version_query(context);
     }
@@ -139,9 +139,10 @@ impl Server {
     /// Asks the tail or primary for its commit position, or retransmits that query. Does nothing if no reads are waiting for the
     /// answer, or if this server is itself the tail or primary.
     pub(super) fn send_version_query(&self, context: &mut Context<'_>) {
-        let Some(committer) = self.config().tail_or_primary(context.settings().copies) else { return };
+        let Some(committer) = self.config().tail_or_primary(context.settings().topology) else { return };
         if committer != context.me() && !self.pending_reads.is_empty() {
-            let which = Message::Which { config: self.config().number, ticket: self.last_version_query_id };
+            let which =
+                Message::VersionQuery { config: self.config().number, ticket: self.last_version_query_id };
             self.send_after_sync(committer, which, context);
         }
     }

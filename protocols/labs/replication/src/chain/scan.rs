@@ -14,10 +14,10 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ChainLab>) -> Violations {
         let places: Vec<u64> = server.log().entries().map(|update| update.id.place).collect();
         if let Some(pair) = places.windows(2).find(|pair| pair[1] != pair[0] + 1) {
             let sentence = format!("{id} has write {} directly after write {}", pair[1], pair[0]);
-            violations.push((Invariant::ExactlyOnceInOrder, sentence));
+            violations.push((Invariant::UpdatePropagation, sentence));
         }
     }
-    if cluster.settings.copies == Topology::Chain {
+    if cluster.settings.topology == Topology::Chain {
         check_log_prefixes(&servers, &mut violations);
     }
     violations.extend(find_lost_writes(cluster, &servers));
@@ -34,7 +34,7 @@ fn check_log_prefixes(servers: &RunningServers<'_>, violations: &mut Violations)
         let last = next.log().last_write_id();
         if is_comparable && one.log().write_id_at(last.place) != Some(last) {
             let sentence = format!("{b} has write {}, but its predecessor {a} does not", last.place);
-            violations.push((Invariant::ExactlyOnceInOrder, sentence));
+            violations.push((Invariant::UpdatePropagation, sentence));
         }
     }
 }
@@ -54,5 +54,5 @@ fn find_lost_writes(cluster: &Cluster<'_, ChainLab>, servers: &RunningServers<'_
             "{client} got an acknowledgement for write {place}, but the current head or primary, {first}, does not have it"
         )
     };
-    lacks.map(|lost| (Invariant::AckedWriteSurvives, describe(lost))).collect()
+    lacks.map(|lost| (Invariant::Durability, describe(lost))).collect()
 }

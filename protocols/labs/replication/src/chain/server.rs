@@ -64,7 +64,7 @@ impl Server {
             }
         }
         let leads = server.config().head_or_primary() == Some(context.me());
-        if leads && context.settings().potholes.empty_primary_returns && recovery.starts > 0 {
+        if leads && context.settings().potholes.primary_restarts_empty && recovery.starts > 0 {
             server.apply_and_persist(DiskRecord::Copy(Arc::default()), context);
             server.commit_position = 0;
             context.rule("resync", || match durable.history.last_write_id().place {
@@ -75,7 +75,7 @@ impl Server {
             });
         }
         server.assume_role(context);
-        context.set_timer(Timer::Heartbeat, context.settings().beat);
+        context.set_timer(Timer::Heartbeat, context.settings().heartbeat_interval);
         server
     }
 
@@ -124,7 +124,7 @@ impl Server {
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
-        let (mine, topology) = (self.config().number, context.settings().copies);
+        let (mine, topology) = (self.config().number, context.settings().topology);
         let is_from_upstream = self.config().upstream_of(context.me(), topology) == Some(from);
         let caller = |request_id| ReplyTo { client: from, request_id };
         match message {
@@ -135,20 +135,20 @@ impl Server {
             Message::Members { config, since } => self.on_config(config, since, context),
             // Ignore messages from other configurations, because the sender may have been removed.
             Message::Updates { config, .. }
-            | Message::Has { config, .. }
-            | Message::Copy { config, .. }
-            | Message::Which { config, .. }
+            | Message::Ack { config, .. }
+            | Message::Snapshot { config, .. }
+            | Message::VersionQuery { config, .. }
             | Message::Committed { config, .. }
                 if config != mine =>
             {
                 context.rule("replicate", || format!("ignores a message from {from} for configuration {config}, because it is in configuration {mine}"));
             }
             Message::Updates { .. } if is_from_upstream => self.on_updates(from, message, context),
-            Message::Copy { history, committed, .. } if is_from_upstream => {
+            Message::Snapshot { history, committed, .. } if is_from_upstream => {
                 self.on_snapshot(from, history, committed, context);
             }
-            Message::Has { .. } => self.on_follower_ack(from, message, context),
-            Message::Which { ticket, .. } => self.on_version_query(from, ticket, context),
+            Message::Ack { .. } => self.on_follower_ack(from, message, context),
+            Message::VersionQuery { ticket, .. } => self.on_version_query(from, ticket, context),
             Message::Committed { ticket, place, .. } => self.complete_pending_reads(ticket, place, context),
             _ => {}
         }
@@ -173,10 +173,10 @@ impl Server {
     /// Derives this server's role from its configuration, reports it, and starts resynchronizing logs with its neighbours. Runs
     /// at startup and after each configuration change.
     fn assume_role(&mut self, context: &mut Context<'_>) {
-        let (me, topology) = (context.me(), context.settings().copies);
+        let (me, topology) = (context.me(), context.settings().topology);
         self.role = self.config().role_of(me, topology);
         let (config, last) = (self.config().number, self.log().last_write_id());
-        context.report_fact(Fact::Stands { post: self.role, config, last });
+        context.report_fact(Fact::RoleAssigned { post: self.role, config, last });
         context.settle_goals(|goal: &Promotion| {
             (goal.0 == me && self.role.is_leader()).then_some(GoalOutcome::Reached)
         });
@@ -202,7 +202,7 @@ impl Server {
     }
 
     fn follower_ids(&self, context: &Context<'_>) -> Vec<ActorId> {
-        self.config().downstream_of(context.me(), context.settings().copies).to_vec()
+        self.config().downstream_of(context.me(), context.settings().topology).to_vec()
     }
 
     /// Returns the log position that each follower is known to have reached.
@@ -213,7 +213,8 @@ impl Server {
 
     /// Returns true if this server decides what is committed: it is the tail or primary, and is up to date.
     fn is_ready_tail_or_primary(&self, context: &Context<'_>) -> bool {
-        self.is_caught_up() && self.config().tail_or_primary(context.settings().copies) == Some(context.me())
+        self.is_caught_up()
+            && self.config().tail_or_primary(context.settings().topology) == Some(context.me())
     }
 
     /// Returns true if no acknowledged write can lie beyond this server's commit position. The server must be the tail or primary
@@ -227,7 +228,7 @@ impl Server {
         let (config, has) = (self.config().number, self.log().last_write_id().place);
         let (whole, sent, committed) = (self.is_caught_up(), context.monotonic_time(), self.commit_position);
         let manager = context.settings().manager_id();
-        self.send_after_sync(manager, Message::Alive { config, has, whole, sent }, context);
+        self.send_after_sync(manager, Message::Heartbeat { config, has, whole, sent }, context);
         let is_done =
             |it: &FollowerProgress| it.acked_position >= has && it.sent_commit_position >= committed;
         for follower in self.follower_ids(context) {
@@ -246,7 +247,7 @@ impl Server {
             self.ack_upstream(true, context);
         }
         self.send_version_query(context);
-        context.set_timer(Timer::Heartbeat, context.settings().beat);
+        context.set_timer(Timer::Heartbeat, context.settings().heartbeat_interval);
     }
 
     // --- writes ---
@@ -264,7 +265,7 @@ impl Server {
                 });
             }
             Some((newest, at)) if newest == request_id => {
-                context.report_fact(Fact::Recognised { client, number: request_id });
+                context.report_fact(Fact::DuplicateDetected { client, number: request_id });
                 context.rule("write", || {
                     format!("does not repeat the request, because it is already in the log as write {at}")
                 });
@@ -276,12 +277,12 @@ impl Server {
             }
             _ => {}
         }
-        context.simulate_processing_time(context.settings().update);
+        context.simulate_processing_time(context.settings().write_time);
         let id = WriteId { place: self.log().last_write_id().place + 1, config: self.config().number };
-        context.report_fact(Fact::Takes { id, text: Arc::clone(&value), from: None });
+        context.report_fact(Fact::Appended { id, text: Arc::clone(&value), from: None });
         let entry = LogEntry { id, client, number: request_id, key, value };
         self.apply_and_persist(DiskRecord::Take([entry].into()), context);
-        let acks_early = context.settings().potholes.ok_from_head;
+        let acks_early = context.settings().potholes.ack_before_replication;
         context.rule("write", || {
             if acks_early {
                 format!("acknowledges write {} to {client} without waiting for any other replica", id.place)
@@ -335,7 +336,7 @@ impl Server {
 
     fn snapshot_message(&self) -> Message {
         let history = Arc::new(self.log().clone());
-        Message::Copy { config: self.config().number, history, committed: self.commit_position }
+        Message::Snapshot { config: self.config().number, history, committed: self.commit_position }
     }
 
     fn on_updates(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
@@ -344,7 +345,7 @@ impl Server {
         if !self.state_including_unsynced_writes.fits && after != last {
             return self.ack_upstream(true, context);
         }
-        let unchecked = context.settings().potholes.resend_unchecked;
+        let unchecked = context.settings().potholes.no_deduplication;
         let at = last.place;
         let new: Arc<[_]> = updates.iter().filter(|it| unchecked || it.id.place > at).cloned().collect();
         if !unchecked && new.first().is_some_and(|first| first.id.place != at + 1) {
@@ -354,8 +355,8 @@ impl Server {
             return self.ack_upstream(true, context);
         }
         for LogEntry { id, value, .. } in new.iter() {
-            context.simulate_processing_time(context.settings().difference);
-            context.report_fact(Fact::Takes { id: *id, text: Arc::clone(value), from: Some(from) });
+            context.simulate_processing_time(context.settings().replay_time);
+            context.report_fact(Fact::Appended { id: *id, text: Arc::clone(value), from: Some(from) });
         }
         let nothing_new = new.is_empty();
         if let Some(first) = new.first() {
@@ -374,7 +375,7 @@ impl Server {
             self.apply_and_persist(DiskRecord::Fits, context);
         }
         self.forward_writes(context);
-        let (before, is_chain) = (self.commit_position, context.settings().copies == Topology::Chain);
+        let (before, is_chain) = (self.commit_position, context.settings().topology == Topology::Chain);
         if is_chain {
             self.try_commit(context)
         } else {
@@ -388,7 +389,7 @@ impl Server {
 
     fn on_snapshot(&mut self, from: ActorId, log: Arc<WriteLog>, committed: u64, context: &mut Context<'_>) {
         let (own, has) = (self.log().last_write_id().place, log.last_write_id().place);
-        let accepts_older = context.settings().potholes.empty_primary_returns;
+        let accepts_older = context.settings().potholes.primary_restarts_empty;
         if self.state_including_unsynced_writes.fits && has <= own && !accepts_older {
             context.rule("resync", || {
                 format!(
@@ -397,7 +398,7 @@ impl Server {
             });
             return self.ack_upstream(false, context);
         }
-        context.simulate_processing_time(context.settings().difference);
+        context.simulate_processing_time(context.settings().replay_time);
         context.report_fact(Fact::Copied { from, has, dropped: self.log().count_writes_not_in(&log) });
         self.apply_and_persist(DiskRecord::Copy(log), context);
         self.commit_position = committed.min(has);
@@ -409,14 +410,14 @@ impl Server {
     /// send all later writes.
     fn ack_upstream(&self, wants_missing_writes: bool, context: &mut Context<'_>) {
         let (config, last) = (self.config(), self.log().last_write_id());
-        let Some(source) = config.upstream_of(context.me(), context.settings().copies) else { return };
+        let Some(source) = config.upstream_of(context.me(), context.settings().topology) else { return };
         let committed = self.commit_position;
-        let ack = Message::Has { config: config.number, last, committed, lacks: wants_missing_writes };
+        let ack = Message::Ack { config: config.number, last, committed, lacks: wants_missing_writes };
         self.send_after_sync(source, ack, context);
     }
 
     fn on_follower_ack(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
-        let Message::Has { last, committed, lacks, .. } = message else { return };
+        let Message::Ack { last, committed, lacks, .. } = message else { return };
         if !self.follower_ids(context).contains(&from) {
             return;
         }
@@ -429,9 +430,9 @@ impl Server {
             } else {
                 progress.acked_position = progress.acked_position.max(last.place);
             }
-            match context.settings().copies {
+            match context.settings().topology {
                 Topology::Chain => self.advance_commit_to(committed, context),
-                Topology::PrimaryBackup => self.try_commit(context),
+                Topology::Primary => self.try_commit(context),
             }
         } else if lacks || last.place > self.log().last_write_id().place {
             context.rule("resync", || {
@@ -448,12 +449,12 @@ impl Server {
         if !self.is_ready_tail_or_primary(context) {
             return;
         }
-        let (topology, wait) = (context.settings().copies, context.settings().wait);
+        let (topology, wait) = (context.settings().topology, context.settings().sync_standbys);
         let last = self.log().last_write_id().place;
         let position = match (topology, wait) {
             (Topology::Chain, _) | (_, StandbyAckPolicy::NoStandby) => last,
-            (_, StandbyAckPolicy::AllStandbys) => self.follower_positions(context).min().unwrap_or(last),
-            (_, StandbyAckPolicy::AnyStandby) => self.follower_positions(context).max().unwrap_or(0),
+            (_, StandbyAckPolicy::All) => self.follower_positions(context).min().unwrap_or(last),
+            (_, StandbyAckPolicy::One) => self.follower_positions(context).max().unwrap_or(0),
             (_, StandbyAckPolicy::SemiSync) => self.follower_positions(context).max().unwrap_or(last),
         };
         if position.min(last) > self.commit_position {
@@ -462,7 +463,7 @@ impl Server {
                     (Topology::Chain, _) => "it is the tail, so every replica has them",
                     (_, StandbyAckPolicy::NoStandby) => "it does not wait for standbys",
                     _ if self.config().members.len() == 1 => "it has no standby to wait for",
-                    (_, StandbyAckPolicy::AllStandbys) => "every standby has them",
+                    (_, StandbyAckPolicy::All) => "every standby has them",
                     _ => "one standby has them",
                 };
                 format!("commits the writes up to position {position}, because {reason}")
@@ -478,7 +479,7 @@ impl Server {
         if position > before {
             self.commit_position = position;
             context.report_fact(Fact::Committed { place: position });
-            if decides_commits && !context.settings().potholes.ok_from_head {
+            if decides_commits && !context.settings().potholes.ack_before_replication {
                 let log = self.log();
                 for &LogEntry { id, client, number: request_id, .. } in log.entries() {
                     let is_new = id.place > before && id.place <= position;
@@ -488,7 +489,7 @@ impl Server {
                     }
                 }
             }
-            if context.settings().copies == Topology::Chain {
+            if context.settings().topology == Topology::Chain {
                 self.ack_upstream(false, context);
             }
             self.compact_log(context);

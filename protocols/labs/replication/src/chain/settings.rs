@@ -1,7 +1,7 @@
 //! The lab's settings and potholes (injected bugs), and the node IDs and time bounds derived from them.
 
 use super::ChainConfig;
-use super::Invariant::{AckedWriteSurvives, ExactlyOnceInOrder};
+use super::Invariant::{Durability, UpdatePropagation};
 use sim::lab::relation::Relation;
 use sim::{ActorId, Span};
 
@@ -11,27 +11,22 @@ pub use super::config::Topology;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum ReadPolicy {
     /// Any replica, using a version query if its newest version may be uncommitted (Terrace and Freedman 2009).
-    #[named("any")]
-    AnyReplica,
+    Any,
     /// Only the tail or the primary.
-    #[named("one")]
-    TailOrPrimary,
+    One,
 }
 
 /// How many standbys must have a write before the primary acknowledges it to the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum StandbyAckPolicy {
     /// Every standby in the current configuration.
-    #[named("all")]
-    AllStandbys,
+    All,
     /// Any one standby. Without a standby, writes block, as in PostgreSQL.
-    #[named("one")]
-    AnyStandby,
+    One,
     /// Asynchronous replication.
     #[named("none")]
     NoStandby,
     /// Any one standby, or none while there is no standby, like MySQL's semi-synchronous replication.
-    #[named("semi-sync")]
     SemiSync,
 }
 
@@ -39,11 +34,9 @@ pub enum StandbyAckPolicy {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum PromotionPolicy {
     /// The live standby that last reported the longest log.
-    #[named("newest")]
-    LongestLog,
+    Newest,
     /// The next standby in the configuration, however far it lags.
-    #[named("next")]
-    NextInConfig,
+    Next,
 }
 
 /// The key that a `get` command reads if it names none. It is also the first key of the automatic workload.
@@ -61,7 +54,7 @@ pub struct Settings {
     /// How writes reach the replicas. With “chain”, each replica passes them to the next. With “primary”, the primary
     /// sends them to all its standbys.
     #[choice]
-    pub copies: Topology,
+    pub topology: Topology,
     /// Which replicas serve reads. With “any”, every replica does, as in CRAQ (chain replication with apportioned
     /// queries). With “one”, only the tail or the primary does.
     #[choice]
@@ -74,7 +67,7 @@ pub struct Settings {
     /// waits for all replicas.
     #[choice]
     #[live]
-    pub wait: StandbyAckPolicy,
+    pub sync_standbys: StandbyAckPolicy,
     /// Which standby the manager promotes in a failover. “newest” picks the standby that last reported the most writes,
     /// and “next” picks the next one in the configuration.
     #[choice]
@@ -82,11 +75,11 @@ pub struct Settings {
     pub promote: PromotionPolicy,
     /// How often servers send heartbeats to the manager and retransmit unacknowledged writes.
     #[span(100ms, 5ms..=60s)]
-    pub beat: Span,
+    pub heartbeat_interval: Span,
     /// How long the manager waits for a heartbeat before removing a server. A replica that cannot reach the manager
     /// stops serving reads a little earlier, when its read lease expires.
     #[span(500ms, 10ms..=600s)]
-    pub dead_after: Span,
+    pub failure_timeout: Span,
     /// The maximum clock drift that leases allow for, in either direction.
     #[count(100_000, 0..=500_000, "ppm")]
     pub drift_limit: i64,
@@ -99,30 +92,30 @@ pub struct Settings {
     #[common(8ms)]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     /// The extra time that the head or primary takes to execute a write, on top of processing_time.
     #[span(0s, 0s..=1s)]
-    pub update: Span,
+    pub write_time: Span,
     /// The extra time that each other replica takes to apply the result of a write, on top of processing_time.
     #[span(0s, 0s..=1s)]
-    pub difference: Span,
+    pub replay_time: Span,
     /// The extra time that a replica takes to serve a read, on top of processing_time.
     #[span(0s, 0s..=1s)]
-    pub query: Span,
+    pub read_time: Span,
     #[common]
     pub load: bool,
     /// The number of keys that the background workload uses.
     #[count(1, 1..=8, "keys")]
     pub keys: u16,
     #[common]
-    pub think: Span,
+    pub think_time: Span,
     #[common(50)]
     pub reads_share: u64,
     /// How long a client waits for a response before retrying on another server.
     #[span(500ms, 5ms..=60s)]
     pub timeout: Span,
     #[common(5s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -132,27 +125,21 @@ pub struct Settings {
 pub struct Potholes {
     /// The head or primary acknowledges a write as soon as it has stored it locally, without waiting for the other
     /// replicas.
-    #[breaks("Acknowledge before replicating", "linearizable", AckedWriteSurvives)]
-    pub ok_from_head: bool,
+    #[breaks("Acknowledge before replicating", "linearizable", Durability)]
+    pub ack_before_replication: bool,
     /// The head or primary keeps its data only in memory. If it restarts before the manager notices, it comes back
     /// empty and the other replicas copy its empty state.
-    #[breaks("Primary restarts with no data", "linearizable", AckedWriteSurvives, ExactlyOnceInOrder)]
-    pub empty_primary_returns: bool,
+    #[breaks("Primary restarts with no data", "linearizable", Durability, UpdatePropagation)]
+    pub primary_restarts_empty: bool,
     /// A replica serves its newest version without checking that it is committed.
     #[breaks("Read uncommitted versions", "linearizable")]
-    pub read_newest: bool,
+    pub read_uncommitted: bool,
     /// A server keeps serving reads after it has been removed or has lost contact with the manager.
     #[breaks("Serve reads without a lease", "linearizable")]
-    pub removed_still_answers: bool,
+    pub no_read_lease: bool,
     /// Replicas do not check sequence numbers, so they apply a retransmitted write a second time.
-    #[breaks(
-        "Apply retransmitted writes twice",
-        "linearizable",
-        "progress",
-        ExactlyOnceInOrder,
-        AckedWriteSurvives
-    )]
-    pub resend_unchecked: bool,
+    #[breaks("Apply retransmitted writes twice", "linearizable", "progress", UpdatePropagation, Durability)]
+    pub no_deduplication: bool,
 }
 
 impl Settings {
@@ -171,31 +158,32 @@ impl Settings {
 
     /// Returns true if a write is acknowledged only after every replica has it.
     pub fn waits_for_all_replicas(&self) -> bool {
-        self.copies == Topology::Chain || self.wait == StandbyAckPolicy::AllStandbys
+        self.topology == Topology::Chain || self.sync_standbys == StandbyAckPolicy::All
     }
 
     /// Whether the primary waits for a standby in a cluster that has none, so that no write is ever acknowledged.
     pub fn lacks_required_standby(&self) -> bool {
-        self.copies == Topology::PrimaryBackup && self.wait == StandbyAckPolicy::AnyStandby && self.nodes == 1
+        self.topology == Topology::Primary && self.sync_standbys == StandbyAckPolicy::One && self.nodes == 1
     }
 
     /// Returns how long a read lease lasts on the server's clock, counted from when the server sent its heartbeat. It is shorter
     /// than the manager's failure timeout. The margin ensures that the lease expires first, even if both clocks drift by
     /// `drift_limit` in opposite directions.
     pub fn read_lease_duration(&self) -> Span {
-        drift_safe_lease_duration(self.dead_after, self.drift_limit)
+        drift_safe_lease_duration(self.failure_timeout, self.drift_limit)
     }
 
     /// An upper bound on the time that a server spends on one write or read.
     fn max_server_processing_time(&self) -> Span {
-        self.work * 4 + self.update.max(self.difference).max(self.query)
+        self.processing_time * 4 + self.write_time.max(self.replay_time).max(self.read_time)
     }
 
     /// Returns an upper bound on a client's response time without faults. It allows for the request to reach any server, then the
     /// head, and to travel down the chain and back, with an fsync at each hop.
     pub fn max_response_time(&self) -> Span {
         let hops = u64::from(self.nodes) * 2 + 3;
-        (self.latency_max + self.sync_max + self.max_server_processing_time()) * hops + self.beat
+        (self.latency_max + self.sync_max + self.max_server_processing_time()) * hops
+            + self.heartbeat_interval
     }
 
     /// Returns true if these settings let the lab guarantee that requests complete once faults have healed. Heartbeats must renew
@@ -213,24 +201,24 @@ impl Settings {
                 "the read lease",
                 self.read_lease_duration(),
                 "two heartbeats plus a round trip",
-                self.beat * 2 + round,
+                self.heartbeat_interval * 2 + round,
             ),
             Relation::at_least(
                 "heartbeat_interval",
-                self.beat,
+                self.heartbeat_interval,
                 "the time to process a burst of messages",
                 burst,
             ),
             Relation::at_least("timeout", self.timeout, "the time to process a burst of messages", burst),
             Relation::at_least(
                 "4 × think_time",
-                self.think * 4,
+                self.think_time * 4,
                 "the time to process a burst of messages",
                 burst,
             ),
             Relation::at_least(
                 "client_deadline",
-                self.give_up,
+                self.client_deadline,
                 "timeout plus the longest response time",
                 self.max_response_time() + self.timeout,
             ),
@@ -240,8 +228,13 @@ impl Settings {
     /// An upper bound on a client's response time after all faults have healed. It allows for removing failed servers, adding
     /// returning ones one at a time, and the client's retries.
     pub fn max_recovery_time(&self) -> Span {
-        let joining = (self.beat * 3 + self.latency_max * 6 + self.sync_max * 6) * u64::from(self.nodes);
-        self.dead_after * 2 + joining + self.max_response_time() * 2 + self.timeout * 4 + self.think * 2
+        let joining =
+            (self.heartbeat_interval * 3 + self.latency_max * 6 + self.sync_max * 6) * u64::from(self.nodes);
+        self.failure_timeout * 2
+            + joining
+            + self.max_response_time() * 2
+            + self.timeout * 4
+            + self.think_time * 2
     }
 
     pub fn workload_key(&self, index: u64) -> &'static str {
@@ -271,7 +264,7 @@ mod tests {
             let settings = Settings::read(&parameters);
             let drift = settings.drift_limit as f64 / 1e6;
             let lease = settings.read_lease_duration().0 as f64 / (1.0 - drift);
-            let removal = settings.dead_after.0 as f64 / (1.0 + drift);
+            let removal = settings.failure_timeout.0 as f64 / (1.0 + drift);
             assert!(lease <= removal + 1.0, "{ppm} ppm");
         }
     }

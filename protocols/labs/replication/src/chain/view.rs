@@ -13,11 +13,11 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
         Some(Actor::Client(client)) => {
             client.fill_view(view, |request| request.ask.label());
             let wrote = Some(client.memory.wrote.place).filter(|place| *place > 0);
-            view.add_field_if_some("wrote", "last acknowledged write", wrote, "answered");
+            view.add_field_if_some("wrote", "last acknowledged write", wrote, "response-received");
         }
         None if durable.config.number > 0 => {
             view.add_field("config", "configuration on disk", durable.config.number, "");
-            view.add_field("has", "writes on disk", durable.history.last_write_id().place, "");
+            view.add_field("writes", "writes on disk", durable.history.last_write_id().place, "");
         }
         None => {}
     }
@@ -36,12 +36,17 @@ fn describe_server(server: &Server, view: &mut ActorView) {
         (_, 1) => "1 write is not yet known to be committed".to_owned(),
         (_, some) => format!("{some} writes are not yet known to be committed"),
     };
-    view.add_field("post", "role", post.display_name(), "stands");
-    view.add_field("config", "configuration", format!("{} ({config})", config.number), "stands");
-    view.add_field("has", "writes in the log", has, "takes");
+    view.add_field("role", "role", post.display_name(), "role-assigned");
+    view.add_field("config", "configuration", format!("{} ({config})", config.number), "role-assigned");
+    view.add_field("writes", "writes in the log", has, "appended");
     view.add_field("committed", "commit position", server.commit_position(), "committed");
     if !server.pending_reads.is_empty() {
-        view.add_field("asking", "reads waiting for a version query", server.pending_reads.len(), "asks");
+        view.add_field(
+            "waiting-reads",
+            "reads waiting for a version query",
+            server.pending_reads.len(),
+            "version-query",
+        );
     }
 }
 
@@ -53,7 +58,7 @@ fn describe_manager(manager: &ConfigManager, view: &mut ActorView) {
     view.add_field("config", "configuration", config.number, "configures");
     view.add_field("members", "replicas", config, "configures");
     let told = manager.reported_log_positions().map(|(node, has)| format!("{node} {has}"));
-    view.add_field("told", "reported log positions", join_with(told, ", "), "");
+    view.add_field("reported", "reported log positions", join_with(told, ", "), "");
 }
 
 // --- strips ---

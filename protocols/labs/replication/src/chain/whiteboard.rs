@@ -36,14 +36,14 @@ fn mark_lost_write_on_timeline<'a>(
     let first = config.head_or_primary()?;
     let (history, _) = log_and_commit_position(cluster, first)?;
     let mut facts = victim_first(past, past.facts::<Fact>(anomaly_search_period(past)), |fact| {
-        if let Fact::Answered { text, .. } = fact { Some(text) } else { None }
+        if let Fact::ResponseReceived { text, .. } = fact { Some(text) } else { None }
     });
     facts.find_map(|(at, client, fact)| {
-        let Fact::Answered { text, node, wrote, .. } = fact else { return None };
+        let Fact::ResponseReceived { text, node, wrote, .. } = fact else { return None };
         if history.write_id_at(wrote.place) == Some(*wrote) {
         return None;
         }
-        let role = config.role_of(first, cluster.settings.copies).display_name();
+        let role = config.role_of(first, cluster.settings.topology).display_name();
         requests.anomaly_caption = Some(format!(
             "Lost write: {node} acknowledged {client}'s “{text}”, but it is not in the log of the current {role}, {first}."
         ));

@@ -72,7 +72,7 @@ impl RetrievalAugmentedAssistant {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Look { number, document } } => {
+            Event::Message { from, message: Message::Lookup { number, document } } => {
                 if self.index.follower.admit_read(from, number, context) {
                     let quoted = self.answer_question_about(from, document, context);
                     context.send(from, Message::Found { number, source: quoted.id, row: quoted.row });
@@ -81,7 +81,7 @@ impl RetrievalAugmentedAssistant {
             Event::LabCommand { verb, .. } if &*verb == UPGRADE_EMBEDDING_MODEL_COMMAND => {
                 self.start_reembedding(context)
             }
-            Event::Timer(Timer::EmbedNextDocument) => self.reembed_next_document(context),
+            Event::Timer(Timer::Embed) => self.reembed_next_document(context),
             event => {
                 self.index.handle(event, context);
                 // Embed new documents with the current embedding model now. An upgrade in progress reaches them later.
@@ -96,14 +96,14 @@ impl RetrievalAugmentedAssistant {
     fn start_reembedding(&mut self, context: &mut Context<'_>) {
         if let Some(next) = &self.next {
             let reason = format!("the upgrade to model {} is still in progress", next.model);
-            return context.report_fact(Fact::OverlappingUpgradeIgnored(reason.into()));
+            return context.report_fact(Fact::Declined(reason.into()));
         }
         let model = self.vectors.model + 1;
         context.report_fact(Fact::Embeds { model });
         context.await_goal(Upgrade, format!("the assistant has not switched to model {model}"));
         context.rule("upgrade", || format!("starts building a second vector index with model {model}"));
         self.next = Some(EmbeddingIndex { model, of: SortedMap::new() });
-        context.set_timer(Timer::EmbedNextDocument, context.settings().embed);
+        context.set_timer(Timer::Embed, context.settings().embedding_time);
     }
 
     /// Computes one more document's search vector with the upgraded embedding model (the text-to-vector function). When
@@ -113,7 +113,7 @@ impl RetrievalAugmentedAssistant {
         let Some(next) = &mut self.next else { return };
         if let Some(document) = self.index.document_ids().find(|document| !next.of.contains_key(document)) {
             next.of.insert(document, toy_title_embedding(next.model, document.subject));
-            return context.set_timer(Timer::EmbedNextDocument, context.settings().embed);
+            return context.set_timer(Timer::Embed, context.settings().embedding_time);
         }
         let Some(next) = self.next.take() else { return };
         context.report_fact(Fact::Switches { model: next.model });
@@ -139,7 +139,7 @@ impl RetrievalAugmentedAssistant {
         let query_embedding = toy_title_embedding(model, requested_document.subject);
         let is_reusable = |cached: &&CachedAnswer| {
             (cached.query_embedding, cached.model) == (query_embedding, model)
-                && (cached.customer == customer || potholes.no_customer)
+                && (cached.customer == customer || potholes.shared_answer_cache)
                 && self.index.row_or_default(cached.source).version == cached.said.version
         };
         if let Some(CachedAnswer { source, said, .. }) = self.given.iter().find(is_reusable).cloned() {
@@ -157,7 +157,7 @@ impl RetrievalAugmentedAssistant {
             context.concerns(&(client, requested_document, source));
             return QuotedDocument { id: source, row: said };
         }
-        context.simulate_processing_time(context.settings().compose);
+        context.simulate_processing_time(context.settings().generation_time);
         let mismatch = || {
             let old = self.vectors.model;
             (old != model).then(|| {

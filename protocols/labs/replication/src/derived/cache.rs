@@ -16,7 +16,7 @@ pub struct Cache {
     /// The ID of the most recently granted lease. IDs are unique across restarts, so a fill from before a crash matches
     /// no new lease.
     last_lease_id: u64,
-    /// The highest version of each document that the store has announced. With the injected bug `drop_if_older`, the
+    /// The highest version of each document that the store has announced. With the injected bug `non_atomic_version`, the
     /// cache accepts any fetched row that is at least this new, instead of checking the client's lease.
     newest_version_by_document: SortedMap<DocumentId, u64>,
 }
@@ -41,10 +41,10 @@ impl Cache {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Timer(Timer::PollStoreForChanges) => self.follower.poll_store_for_changes(context),
+            Event::Timer(Timer::Poll) => self.follower.poll_store_for_changes(context),
             Event::Message { from, message } => match message {
-                Message::Look { number, document } => self.on_read(from, number, document, context),
-                Message::Keep { document, row, lease } => self.try_fill(document, row, lease, context),
+                Message::Lookup { number, document } => self.on_read(from, number, document, context),
+                Message::Fill { document, row, lease } => self.try_fill(document, row, lease, context),
                 Message::Publish { document, row } => self.invalidate(document, &row, context),
                 Message::Changes { asked, after, upto, rows }
                     if self.follower.advance_position_unless_gap(asked, after, upto, context) =>
@@ -68,7 +68,7 @@ impl Cache {
         }
         let (now, settings) = (context.monotonic_time(), context.settings());
         let granted_at = self.fill_leases.get(&document).map(|(_, at)| *at);
-        if granted_at.is_some_and(|at| now.since(at) < settings.lease) && !settings.potholes.no_lease {
+        if granted_at.is_some_and(|at| now.since(at) < settings.lease_ttl) && !settings.potholes.no_lease {
             context.rule("lookup", || {
                 format!("tells {client} to wait, because a lease on {document} is still outstanding")
             });
@@ -81,7 +81,7 @@ impl Cache {
             let lease = strip_incarnation_bits(self.last_lease_id);
             format!("gives {client} lease {lease} to fetch {document}, which is not cached")
         });
-        context.send(client, Message::Missing { number: request_id, lease: self.last_lease_id });
+        context.send(client, Message::Miss { number: request_id, lease: self.last_lease_id });
     }
 
     /// Caches the `row` that a client fetched from the store, if `lease` still identifies its permission to do so. A
@@ -93,14 +93,14 @@ impl Cache {
         let potholes = context.settings().potholes;
         let newest_version = self.newest_version_by_document.get(&document).copied().unwrap_or_default();
         let has_lease = self.fill_leases.get(&document).is_some_and(|(held, _)| *held == lease);
-        let is_accepted = if potholes.drop_if_older {
+        let is_accepted = if potholes.non_atomic_version {
             row.version >= newest_version
         } else {
             potholes.no_lease || has_lease
         };
         context.rule("fill", || {
             let decision = if is_accepted { "caches" } else { "refuses to cache" };
-            let reason = if potholes.drop_if_older {
+            let reason = if potholes.non_atomic_version {
                 format!("because the newest version that it has heard of is {newest_version}")
             } else if potholes.no_lease && !has_lease {
                 "although the client's lease is no longer valid".to_owned()
@@ -113,9 +113,9 @@ impl Cache {
         context.concerns(&document);
         let text = row.to_string().into();
         if !is_accepted {
-            return context.report_fact(Fact::Refuses { document, text });
+            return context.report_fact(Fact::FillRejected { document, text });
         }
-        context.report_fact(Fact::Keeps { document, text });
+        context.report_fact(Fact::Cached { document, text });
         self.fill_leases.remove(&document);
         self.cached_row_by_document.insert(document, row);
     }
@@ -126,7 +126,7 @@ impl Cache {
         let newest = self.newest_version_by_document.entry(document).or_default();
         *newest = version.max(*newest);
         let is_up_to_date = self.cached_row(document).is_some_and(|row| row.version >= version);
-        if context.settings().potholes.drop_if_older && is_up_to_date {
+        if context.settings().potholes.non_atomic_version && is_up_to_date {
             return context.rule("invalidate", || format!("skips invalidating document {document}, because the cached version number is already up to date"));
         }
         context.rule("invalidate", || {
@@ -134,7 +134,7 @@ impl Cache {
         });
         self.fill_leases.remove(&document);
         if self.cached_row_by_document.remove(&document).is_some() {
-            context.report_fact(Fact::Drops { document });
+            context.report_fact(Fact::Invalidated { document });
         }
     }
 }

@@ -37,24 +37,16 @@ pub struct DocumentRequest {
 }
 
 impl DocumentRequest {
-    /// Returns a short label, such as `menu=milk`, `delete menu` or `find menu`.
+    /// Returns a short label, such as `menu=milk`, `delete menu` or `search for menu`.
     pub fn short_label(&self) -> String {
         let title = document_title(self.title_index);
         match &self.operation {
             Put(text) => format!("{title}={text}"),
             Delete => format!("delete {title}"),
-            Read(SearchIndex) => format!("find {title}"),
-            Read(AiAssistant) => format!("ask {title}"),
+            Read(SearchIndex) => format!("search for {title}"),
+            Read(AiAssistant) => format!("ask about {title}"),
             Read(_) => format!("get {title}"),
         }
-    }
-
-    /// Returns the request's label as users see it, such as `search for menu`. It differs from `short_label`, whose
-    /// wording is recorded in traces and therefore cannot change.
-    pub(super) fn display_label(&self) -> String {
-        sim::names::DisplayNames::new(super::names::DISPLAY_NAMES)
-            .current_wording(&self.short_label())
-            .into_owned()
     }
 }
 
@@ -84,7 +76,7 @@ pub struct ClientState {
     /// `MAX_LOOKUP_RETRIES`, the client reads from the store.
     lookup_retry_count: u32,
     /// The row whose text the client has read from the store, while it waits for a second read to supply the version. Only the
-    /// injected bug `drop_if_older` splits the read like this. A write between the two reads pairs the old text with the new
+    /// injected bug `non_atomic_version` splits the read like this. A write between the two reads pairs the old text with the new
     /// version, so the cache mistakes it for current.
     row_awaiting_version_read: Option<VersionedRow>,
     /// The newest version of each document that the client has seen.
@@ -166,7 +158,7 @@ impl Requests for ClientState {
         let number = self.unique_number_for_write_text(context);
         self.issued_request_count += 1;
         (self.read_target, self.lookup_retry_count, self.row_awaiting_version_read) = Default::default();
-        context.cancel_timer(Timer::RetryCacheLookup);
+        context.cancel_timer(Timer::CacheRetry);
         let (function, node) = match &request.operation {
             Put(text) => {
                 self.pending_write_text = Arc::clone(text);
@@ -180,8 +172,8 @@ impl Requests for ClientState {
         };
         let input = (function != "get").then(|| self.pending_write_text.to_value());
         let key = requested_document(request, context).to_string();
-        let id = context.invoke_operation(function, &key, input, request.display_label());
-        context.report_fact(Fact::Asked { text: request.short_label().into(), node: node_id_of(node) });
+        let id = context.invoke_operation(function, &key, input, request.short_label());
+        context.report_fact(Fact::RequestSent { text: request.short_label().into(), node: node_id_of(node) });
         (id, node_id_of(node))
     }
 
@@ -192,13 +184,13 @@ impl Requests for ClientState {
             (self.read_target, self.row_awaiting_version_read) = (ReadTarget::PrimaryStore, None);
         }
         let message = match (&pending.request.operation, self.read_target) {
-            (Read(_), ReadTarget::DerivedCopy) => Message::Look { number, document },
+            (Read(_), ReadTarget::DerivedCopy) => Message::Lookup { number, document },
             (Read(_), _) => Message::Read { number, document },
             (ask, _) => {
                 Message::Put { number, document, text: self.pending_write_text.clone(), gone: *ask == Delete }
             }
         };
-        if !matches!(message, Message::Look { .. }) {
+        if !matches!(message, Message::Lookup { .. }) {
             pending.node = node_id_of(PrimaryStore);
         }
         if is_retry {
@@ -219,30 +211,36 @@ impl Requests for ClientState {
         let document = requested_document(&pending.request, context);
         let waits_for_copy = client.memory.read_target == ReadTarget::DerivedCopy;
         match message {
-            Message::Done { version: None, known, .. } => {
+            Message::Ack { version: None, known, .. } => {
                 let Some(open) = client.take_request_for_response(number, context) else { return };
                 // The client now knows of another client's deletion, so it must not read an older version from a copy.
                 client.memory.record_seen_version(document, known);
                 let (text, answer) = (open.request.short_label().into(), "there is nothing to delete".into());
-                context.report_fact(Fact::Answered { text, answer, node: from, document, source: document });
+                context.report_fact(Fact::ResponseReceived {
+                    text,
+                    answer,
+                    node: from,
+                    document,
+                    source: document,
+                });
                 // The request got a response, but it wrote nothing.
                 context.describe_response(open.id, "there is nothing to delete");
                 client.complete_request(open.id, OperationOutcome::Failed, Some(Value::Nil), from, context);
             }
-            Message::Done { version: Some(version), .. } => {
+            Message::Ack { version: Some(version), .. } => {
                 let row = VersionedRow { version, ..VersionedRow::default() };
                 complete_request(client, from, document, row, context);
             }
             Message::Found { source, row, .. } => on_read_response(client, from, source, row, context),
             _ if !waits_for_copy => {}
-            Message::Behind { .. } => fall_back_to_store(client, None, DerivedCopyTooStale, context),
-            Message::Missing { lease, .. } => fall_back_to_store(client, Some(lease), CacheMiss, context),
+            Message::TooStale { .. } => fall_back_to_store(client, None, DerivedCopyTooStale, context),
+            Message::Miss { lease, .. } => fall_back_to_store(client, Some(lease), CacheMiss, context),
             Message::Wait { .. } => {
                 client.memory.lookup_retry_count += 1;
                 if client.memory.lookup_retry_count > MAX_LOOKUP_RETRIES {
                     fall_back_to_store(client, None, FillWaitTimedOut, context);
                 } else {
-                    context.set_timer(Timer::RetryCacheLookup, CACHE_RETRY_INTERVAL);
+                    context.set_timer(Timer::CacheRetry, CACHE_RETRY_INTERVAL);
                 }
             }
             _ => {}
@@ -287,10 +285,11 @@ fn on_read_response(
 ) {
     let Some(open) = client.outstanding_request() else { return };
     let document = requested_document(&open.request, context);
-    let (freshness, reads_separately) = (context.settings().fresh, context.settings().potholes.drop_if_older);
+    let (freshness, reads_separately) =
+        (context.settings().freshness, context.settings().potholes.non_atomic_version);
     let (is_store, read_target) = (responder == node_id_of(PrimaryStore), client.memory.read_target);
     let seen_version = client.memory.newest_seen_versions.get(&document).copied().unwrap_or_default();
-    let has_session_guarantees = freshness == FreshnessPolicy::BoundedStalenessWithSessionGuarantees;
+    let has_session_guarantees = freshness == FreshnessPolicy::Session;
     if !is_store && has_session_guarantees && row.version < seen_version {
         if read_target == ReadTarget::DerivedCopy {
             fall_back_to_store(client, None, ClientSawNewerVersion, context);
@@ -321,7 +320,7 @@ fn on_read_response(
             };
             format!("sends “{row}” to the cache as version {} of {document}{how}", row.version)
         });
-        context.send(node_id_of(Cache), Message::Keep { document, row: row.clone(), lease });
+        context.send(node_id_of(Cache), Message::Fill { document, row: row.clone(), lease });
     }
     complete_request(client, responder, returned_document, row, context);
 }
@@ -342,7 +341,7 @@ fn complete_request(
     client.memory.told = Some((document, returned_document));
     let answer = if is_read { row.to_string() } else { "ok".to_owned() }.into();
     let text = pending.request.short_label().into();
-    let fact = Fact::Answered { text, answer, node: responder, document, source: returned_document };
+    let fact = Fact::ResponseReceived { text, answer, node: responder, document, source: returned_document };
     context.report_fact(fact);
     let output = is_read.then(|| row.to_value());
     client.complete_request(pending.id, OperationOutcome::Ok, output, responder, context);
@@ -373,8 +372,8 @@ mod tests {
             ("put", "menu=milk", "menu=milk"),
             ("delete", "offer", "delete offer"),
             ("get", "rules", "get rules"),
-            ("find", "menu", "find menu"),
-            ("ask", "hours", "ask hours"),
+            ("find", "menu", "search for menu"),
+            ("ask", "hours", "ask about hours"),
         ] {
             assert_eq!(request(verb, words).unwrap().short_label(), label);
         }

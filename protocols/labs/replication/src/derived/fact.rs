@@ -72,7 +72,7 @@ pub enum Fact {
         "{me} applies change {version} and stores {} for document {document}",
         describe_document_content(text)
     )]
-    Takes { document: DocumentId, text: Arc<str>, version: u64 },
+    Applied { document: DocumentId, text: Arc<str>, version: u64 },
     #[says("{me} ignores a late update of document {document} ({text}), because it has a newer version")]
     #[matters]
     Late { document: DocumentId, text: Arc<str> },
@@ -83,21 +83,21 @@ pub enum Fact {
     )]
     #[values(client, silent.to_string())]
     #[matters]
-    Behind { client: ActorId, silent: Span },
+    TooStale { client: ActorId, silent: Span },
 
     /// The cache evicted its entry for `document`, because the document changed in the store.
     #[says("{me} invalidates its cache entry for document {document}, which has changed")]
-    Drops { document: DocumentId },
+    Invalidated { document: DocumentId },
     #[says("{me} has no cache entry for document {document} and gives {client} a lease to fetch it")]
     Leases { document: DocumentId, client: ActorId },
     #[says("{me} caches {} for document {document}", describe_document_content(text))]
-    Keeps { document: DocumentId, text: Arc<str> },
+    Cached { document: DocumentId, text: Arc<str> },
     #[says(
         "{me} refuses to cache {} for document {document}, because the client's lease is no longer valid",
         describe_document_content(text)
     )]
     #[matters]
-    Refuses { document: DocumentId, text: Arc<str> },
+    FillRejected { document: DocumentId, text: Arc<str> },
 
     /// The assistant sent `client` a cached answer that quotes `document`, instead of generating a new one.
     #[says("{me} sends {client} a cached answer based on document {document}")]
@@ -111,7 +111,7 @@ pub enum Fact {
     Switches { model: u64 },
 
     #[says("{me} sends the request “{}” to {node}", expand_request_label(text))]
-    Asked { text: Arc<str>, node: ActorId },
+    RequestSent { text: Arc<str>, node: ActorId },
     #[says("{me} resends the request “{}” to {node}", expand_request_label(text))]
     Retried { text: Arc<str>, node: ActorId },
     #[says("{me} reads document {document} from the store, because {}", why.explanation())]
@@ -127,17 +127,22 @@ pub enum Fact {
     )]
     #[values(text, answer, node)]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, document: DocumentId, source: DocumentId },
+    ResponseReceived {
+        text: Arc<str>,
+        answer: Arc<str>,
+        node: ActorId,
+        document: DocumentId,
+        source: DocumentId,
+    },
     #[says("{me} gives up on the request “{}” without learning its outcome", expand_request_label(text))]
     #[matters]
     GaveUp { text: Arc<str> },
     /// The AI assistant ignored an `upgrade` command, because it is still upgrading its embedding model. The field is the reason
     /// shown to the user. Nothing changed, so this event is left out of the hash that fingerprints the run's trace.
-    #[named("declined")]
     #[says("{me} ignores the command, because {reason}", reason = it)]
     #[values(it)]
     #[serde(untagged)]
-    OverlappingUpgradeIgnored(#[serde(skip)] Arc<str>),
+    Declined(#[serde(skip)] Arc<str>),
 }
 
 /// Why a client reads from the primary store instead of a derived copy (cache, search index or assistant). The `Display` text is
@@ -188,15 +193,9 @@ fn describe_document_content(displayed_row: &str) -> String {
     }
 }
 
-/// Turns a request's short label into a phrase for a sentence: `find menu` becomes `search for menu`, and `menu=milk`
-/// becomes `write menu=milk`.
-fn expand_request_label(short_label: &str) -> String {
-    match short_label.split_once(' ') {
-        None => format!("write {short_label}"),
-        Some(("ask", title)) => format!("ask about {title}"),
-        Some(("find", title)) => format!("search for {title}"),
-        Some(_) => short_label.to_owned(),
-    }
+/// Gives the label of a write its verb: `menu=milk` becomes `write menu=milk`.
+fn expand_request_label(label: &str) -> String {
+    if label.contains(' ') { label.to_owned() } else { format!("write {label}") }
 }
 
 /// Returns the ID of the node that runs the service: n1 for the store, n2 for the cache, n3 for the search index and n4

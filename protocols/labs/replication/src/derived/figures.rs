@@ -39,7 +39,7 @@ fn count_herd_store_queries(scenario_index: u32) -> Vec<CurvePoint> {
     let curve = scenario_index as usize / READER_COUNTS_DURING_FETCH.len() % CURVE_NAMES.len();
     let others = READER_COUNTS_DURING_FETCH[scenario_index as usize % READER_COUNTS_DURING_FETCH.len()];
     let trace = Experiment::new(&super::LAB)
-        .set("load=off customers=1 latency_min=10ms latency_max=10ms work=0s")
+        .set("load=off tenants=1 latency_min=10ms latency_max=10ms processing_time=0s")
         .set(&format!("clients={} {}", others + 1, CACHE_LEASE_SETTING_OVERRIDES[curve]))
         .command("200ms put c1 menu=milk")
         .commands((0..=others).map(|other| format!("{}ms get c{} menu", 1_000 + 3 * other, other + 1)))

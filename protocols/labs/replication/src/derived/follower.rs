@@ -41,8 +41,8 @@ impl ChangeLogFollower {
 
     pub fn poll_store_for_changes(self, context: &mut Context<'_>) {
         let (place, asked) = (self.applied_change_log_position, context.monotonic_time());
-        context.send(node_id_of(ServiceKind::PrimaryStore), Message::Since { place, asked });
-        context.set_timer(Timer::PollStoreForChanges, context.settings().poll);
+        context.send(node_id_of(ServiceKind::PrimaryStore), Message::Poll { place, asked });
+        context.set_timer(Timer::Poll, context.settings().poll_interval);
     }
 
     /// Handles a poll response that covers the change log from just past `after_position` through `end_position`. If this copy
@@ -84,7 +84,7 @@ impl ChangeLogFollower {
     pub fn admit_read(self, client: ActorId, request_id: u64, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
         let age = self.estimated_staleness(context.monotonic_time(), settings);
-        let bound = (settings.fresh != FreshnessPolicy::UnboundedStaleness).then_some(settings.max_age);
+        let bound = (settings.freshness != FreshnessPolicy::Any).then_some(settings.max_staleness);
         let is_fresh = age.is_some_and(|age| bound.is_none_or(|bound| age <= bound));
         let true_age = self.last_answered_poll_sent_at.map(|at| context.monotonic_time().since(at));
         context.rule("freshness", || {
@@ -104,8 +104,8 @@ impl ChangeLogFollower {
             let silent = age.unwrap_or_else(|| context.monotonic_time().since(self.started_at)).0 / 1_000_000;
             // Round down to tenths of a second for display, unless that would give zero.
             let silent = Span::millis(if silent < 100 { silent } else { silent / 100 * 100 });
-            context.report_fact(Fact::Behind { client, silent });
-            context.send(client, Message::Behind { number: request_id });
+            context.report_fact(Fact::TooStale { client, silent });
+            context.send(client, Message::TooStale { number: request_id });
         }
         is_fresh
     }

@@ -30,9 +30,9 @@ impl SearchIndex {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Timer(Timer::PollStoreForChanges) => self.follower.poll_store_for_changes(context),
+            Event::Timer(Timer::Poll) => self.follower.poll_store_for_changes(context),
             Event::Message { from, message } => match message {
-                Message::Look { number, document } if self.follower.admit_read(from, number, context) => {
+                Message::Lookup { number, document } if self.follower.admit_read(from, number, context) => {
                     let row = self.row_or_default(document);
                     context.rule("freshness", || match row.version {
                         0 => format!("finds nothing for {from}, because it has never received {document}"),
@@ -56,7 +56,7 @@ impl SearchIndex {
     }
 
     /// Stores `row` if it is newer than the index's version of `document`, because changes can arrive late or twice.
-    /// The `last_arrival_wins` pothole stores older rows too. `poll` is the age and log position of the poll that fetched `row`.
+    /// The `last_arrival_wins` pothole stores older rows too. `poll_interval` is the age and log position of the poll that fetched `row`.
     fn apply_change(
         &mut self,
         document: DocumentId,
@@ -84,7 +84,7 @@ impl SearchIndex {
         if is_ignored {
             return context.report_fact(Fact::Late { document, text });
         }
-        context.report_fact(Fact::Takes { document, text, version: row.version });
+        context.report_fact(Fact::Applied { document, text, version: row.version });
         self.row_by_document.insert(document, row.clone());
     }
 }

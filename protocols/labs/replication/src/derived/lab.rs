@@ -48,7 +48,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 /// crash, network, clock and disk faults of `ToleratedFaults::standard`. The `upgrade` command, which changes the assistant's
 /// embedding model, is injected like a fault too.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
-    ToleratedFaults::standard().with(&[FaultClass::Verb("upgrade {node}")])
+    ToleratedFaults::standard()
+        .with(&[FaultClass::Verb { text: "upgrade {node}", stream: 0x3dcb_708f_9d39_7683 }])
 }
 
 /// Returns the guarantees that the lab promises under `settings`. If reads may be arbitrarily stale (`freshness=any`), these
@@ -57,18 +58,18 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |guarantee| GuaranteeClaim::always(guarantee, faults);
     let mut claims = Vec::new();
-    if settings.fresh != FreshnessPolicy::UnboundedStaleness {
+    if settings.freshness != FreshnessPolicy::Any {
         let bounded = |name| GuaranteeClaim::time_bounded(name, settings.real_time_staleness_bound(), faults);
         claims.extend(["bounded-staleness", "convergent"].map(bounded));
     }
-    if settings.fresh == FreshnessPolicy::BoundedStalenessWithSessionGuarantees {
+    if settings.freshness == FreshnessPolicy::Session {
         claims.extend(["read-your-writes", "monotonic-reads"].map(always));
     }
-    let invariants = [Invariant::TenantIsolation, Invariant::RequestedDocumentReturned];
+    let invariants = [Invariant::TenantIsolation, Invariant::CorrectRetrieval];
     claims.extend(invariants.map(|invariant| always(invariant.name())));
     if settings.can_guarantee_progress() {
         // A client that has just given up waits for its think time before the next request.
-        let bound = settings.max_recovery_time() + settings.think * 2;
+        let bound = settings.max_recovery_time() + settings.think_time * 2;
         claims.push(GuaranteeClaim::liveness(bound, false, faults));
     }
     claims
@@ -101,19 +102,23 @@ pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
 
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
+    let mut notes = SettingNotes::new(parameters);
     let Potholes { no_lease, silence_is_fresh, .. } = settings.potholes;
-    let is_bounded = settings.fresh != FreshnessPolicy::UnboundedStaleness;
+    let is_bounded = settings.freshness != FreshnessPolicy::Any;
     if !is_bounded {
-        notes.note_if_overridden("max_age", "fresh", "derived copies serve reads however stale they are");
+        notes.note_if_overridden(
+            "max_staleness",
+            "freshness",
+            "derived copies serve reads however stale they are",
+        );
     }
     if no_lease {
         let behaviour = "every client that misses the cache fetches the document";
-        notes.note_if_overridden("lease", "no_lease", behaviour);
+        notes.note_if_overridden("lease_ttl", "no_lease", behaviour);
     }
-    if is_bounded && !silence_is_fresh && settings.poll > settings.max_age {
+    if is_bounded && !silence_is_fresh && settings.poll_interval > settings.max_staleness {
         notes.add_note(
-            "{poll} is longer than {max_age}, so derived copies become too stale between two polls and \
+            "{poll_interval} is longer than {max_staleness}, so derived copies become too stale between two polls and \
              clients fall back to the store.",
         );
     }
@@ -130,11 +135,13 @@ mod tests {
             let mut parameters = Parameters::defaults(Settings::PARAMETERS);
             parameters.assign(set).unwrap();
             let claims = claimed_guarantees(&Settings::read(&parameters));
-            claims.iter().map(|claim| claim.guarantee).filter(|name| !name.contains(' ')).collect::<Vec<_>>()
+            let depends_on_freshness =
+                |name: &&str| !["tenant-isolation", "correct-retrieval"].contains(name);
+            claims.iter().map(|claim| claim.guarantee).filter(depends_on_freshness).collect::<Vec<_>>()
         };
         let bounded = ["bounded-staleness", "convergent", "progress"];
-        assert_eq!(claimed("fresh=session").len(), 5);
-        assert_eq!(claimed("fresh=bounded"), bounded);
-        assert_eq!(claimed("fresh=any"), ["progress"]);
+        assert_eq!(claimed("freshness=session").len(), 5);
+        assert_eq!(claimed("freshness=bounded"), bounded);
+        assert_eq!(claimed("freshness=any"), ["progress"]);
     }
 }

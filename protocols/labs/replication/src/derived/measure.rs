@@ -13,13 +13,13 @@ sim::measures! {
     let store_reads = trace.count_operations(|read| is_read(read) && read.answered_by == store);
 
     /// Requests completed per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// The share of reads that the primary store had to serve.
     from_store in "%" = percent(store_reads, trace.count_operations(is_read));
     /// The number of reads that a derived copy rejected because it might be too stale.
-    behind = count_facts!(trace, Fact::Behind { .. });
+    stale_rejections = count_facts!(trace, Fact::TooStale { .. });
     /// The number of cache fills that were rejected because the lease was no longer valid.
-    refused = count_facts!(trace, Fact::Refuses { .. });
+    rejected_fills = count_facts!(trace, Fact::FillRejected { .. });
     /// The median latency of successful requests.
     latency_p50 in "ms" = answers.latency_percentile_ms(50);
     /// The 99th percentile latency of successful requests.
@@ -33,6 +33,6 @@ sim::plots! {
     /// gap between two curves is the lag.
     "changes": "Change log positions" in "changes" {
         "written" => PlottedQuantity::fact_value_per_actor("writes", 2),
-        "applied" => PlottedQuantity::fact_value_per_actor("takes", 2),
+        "applied" => PlottedQuantity::fact_value_per_actor("applied", 2),
     }
 }

@@ -20,7 +20,7 @@ pub enum Message {
         Some(version) => format!("the write is stored as version {version}"),
         None => "there is nothing to delete".to_owned(),
     })]
-    Done { number: u64, version: Option<u64>, known: u64 },
+    Ack { number: u64, version: Option<u64>, known: u64 },
     #[says("read {}", document.title())]
     #[detail("request {number}: read document {document} from the store")]
     #[asks]
@@ -31,7 +31,7 @@ pub enum Message {
     #[says("look up {}", document.title())]
     #[detail("request {number}: look up document {document}")]
     #[asks]
-    Look { number: u64, document: DocumentId },
+    Lookup { number: u64, document: DocumentId },
     /// The response to a read: `row` is the content of the document `source`. That is the requested document, unless an injected
     /// bug made the AI assistant quote a different one.
     #[says("{row}")]
@@ -41,7 +41,7 @@ pub enum Message {
     /// not synced with the store recently enough. The client then reads from the store.
     #[says("too stale")]
     #[detail("response to request {number}: this copy may be too stale, so read from the store instead")]
-    Behind { number: u64 },
+    TooStale { number: u64 },
 
     /// A cache miss. The client should fetch the document and fill the cache using `lease`.
     #[says("cache miss")]
@@ -50,14 +50,14 @@ pub enum Message {
          lease {}",
         strip_incarnation_bits(*lease)
     )]
-    Missing { number: u64, lease: u64 },
+    Miss { number: u64, lease: u64 },
     #[says("wait")]
     #[detail("response to request {number}: wait, because another client is already fetching the document")]
     Wait { number: u64 },
     #[says("cache fill")]
     #[detail("cache fill with lease {}: {}", strip_incarnation_bits(*lease), describe_document_version(*document, row))]
     #[asks]
-    Keep { document: DocumentId, row: VersionedRow, lease: u64 },
+    Fill { document: DocumentId, row: VersionedRow, lease: u64 },
 
     /// A derived copy polls the store for the changes after change log position `place`. `asked` is the send time on the copy's
     /// clock.
@@ -65,7 +65,7 @@ pub enum Message {
     #[detail("requests the changes after position {place} of the change log")]
     #[asks]
     #[routine]
-    Since { place: u64, asked: Time },
+    Poll { place: u64, asked: Time },
     /// The store's response to a poll: the latest version of each document that changed after change log position `after`, up to
     /// `upto`. `asked` echoes the poll's send time.
     #[says("{}", summarize_document_changes(rows))]
@@ -83,8 +83,8 @@ impl Message {
     /// Returns the ID of the request that this message responds to, if it is a response.
     pub fn answered_request_id(&self) -> Option<u64> {
         match *self {
-            Self::Done { number, .. } | Self::Found { number, .. } | Self::Behind { number } => Some(number),
-            Self::Missing { number, .. } | Self::Wait { number } => Some(number),
+            Self::Ack { number, .. } | Self::Found { number, .. } | Self::TooStale { number } => Some(number),
+            Self::Miss { number, .. } | Self::Wait { number } => Some(number),
             _ => None,
         }
     }

@@ -87,21 +87,15 @@ pub enum Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// A derived copy polls the store for changes.
-    #[named("poll")]
-    PollStoreForChanges,
+    Poll,
     /// During an upgrade of its embedding model (the text-to-vector function), the AI assistant computes the new search
     /// vector of one more document.
-    #[named("embed")]
-    EmbedNextDocument,
+    Embed,
     /// A client that was told to wait retries its cache lookup.
-    #[named("again")]
-    RetryCacheLookup,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    CacheRetry,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(
@@ -131,7 +125,7 @@ impl Protocol for DerivedDataLab {
 
     fn handle(actor: &mut Actor, event: Event, context: &mut Context<'_>) {
         match (actor, event) {
-            (Actor::Client(it), Event::Timer(Timer::RetryCacheLookup)) => retry_cache_lookup(it, context),
+            (Actor::Client(it), Event::Timer(Timer::CacheRetry)) => retry_cache_lookup(it, context),
             (actor, event) => actor.handle(event, context),
         }
     }

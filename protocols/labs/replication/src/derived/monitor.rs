@@ -15,13 +15,13 @@ impl sim::Monitor<DerivedDataLab> for Monitor {
     /// Checks that a client received the document that it requested. One response can violate both invariants.
     fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
-        let Fact::Answered { document, source, .. } = fact else { return };
+        let Fact::ResponseReceived { document, source, .. } = fact else { return };
         report.violation_if(source.customer != document.customer, Invariant::TenantIsolation, || {
             let own = document.tenant_name();
             format!("{id} belongs to the tenant “{own}”, but received the contents of another tenant's document, {source}")
         });
         report.concerns(&(id, fact));
-        report.violation_if(source.subject != document.subject, Invariant::RequestedDocumentReturned, || {
+        report.violation_if(source.subject != document.subject, Invariant::CorrectRetrieval, || {
             format!("{id} asked for document {document}, but received the contents of {source}")
         });
         report.concerns(&(id, fact));
@@ -43,14 +43,19 @@ mod tests {
         let document = |customer, subject| DocumentId { customer, subject };
         for (source, broken) in [
             (document(0, 0), &[][..]),
-            (document(0, 1), &[Invariant::RequestedDocumentReturned]),
+            (document(0, 1), &[Invariant::CorrectRetrieval]),
             (document(1, 0), &[Invariant::TenantIsolation]),
-            (document(1, 1), &[Invariant::TenantIsolation, Invariant::RequestedDocumentReturned]),
+            (document(1, 1), &[Invariant::TenantIsolation, Invariant::CorrectRetrieval]),
         ] {
             let mut report = MonitorReport::default();
             let (text, answer) = ("ask menu".into(), "milk".into());
-            let fact =
-                Fact::Answered { text, answer, node: ActorId::node(4), document: document(0, 0), source };
+            let fact = Fact::ResponseReceived {
+                text,
+                answer,
+                node: ActorId::node(4),
+                document: document(0, 0),
+                source,
+            };
             let happening = MonitorEvent::Fact(&fact);
             monitor.observe(Time::ZERO, ActorId::client(1), &happening, None, &mut report);
             let found: Vec<usize> = report.all_violations().map(|(place, _)| place).collect();

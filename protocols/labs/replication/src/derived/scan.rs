@@ -14,7 +14,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DerivedDataLab>) -> Vec<(Inv
         }
         if source.title() != asked.title() {
             let sentence = format!("{id} asked for the document “{}”, but received {source}", asked.title());
-            violations.push((Invariant::RequestedDocumentReturned, sentence));
+            violations.push((Invariant::CorrectRetrieval, sentence));
         }
     }
     violations

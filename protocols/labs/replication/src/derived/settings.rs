@@ -1,6 +1,6 @@
 //! The lab's settings and potholes (injected bugs), and the time bounds derived from them.
 
-use super::Invariant::{RequestedDocumentReturned, TenantIsolation};
+use super::Invariant::{CorrectRetrieval, TenantIsolation};
 use sim::lab::relation::Relation;
 use sim::{ActorId, Span};
 
@@ -10,15 +10,12 @@ pub use super::fact::node_id_of;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum FreshnessPolicy {
     /// A copy serves reads only while it knows that its staleness is within the bound.
-    #[named("bounded")]
-    BoundedStaleness,
+    Bounded,
     /// A copy serves reads only while it knows that its staleness is within the bound. In addition, a client reads from the store
     /// if a copy returns an older version of a document than the client has already seen.
-    #[named("session")]
-    BoundedStalenessWithSessionGuarantees,
+    Session,
     /// A copy serves reads however stale it is, as most real systems do.
-    #[named("any")]
-    UnboundedStaleness,
+    Any,
 }
 
 #[derive(Clone, Debug, sim::Settings)]
@@ -28,7 +25,7 @@ pub struct Settings {
     pub clients: u16,
     /// The number of tenants. No tenant may see another tenant's documents.
     #[count(2, 1..=4, "tenants")]
-    pub customers: u8,
+    pub tenants: u8,
     /// The number of documents per tenant.
     #[count(2, 1..=4, "documents")]
     pub documents: u8,
@@ -37,22 +34,22 @@ pub struct Settings {
     /// reads.
     #[choice]
     #[live]
-    pub fresh: FreshnessPolicy,
+    pub freshness: FreshnessPolicy,
     /// How long a derived copy may keep serving reads after it last confirmed that it was up to date.
     #[span(1s, 10ms..=600s)]
-    pub max_age: Span,
+    pub max_staleness: Span,
     /// How often a derived copy polls the store's change log.
     #[span(200ms, 10ms..=600s)]
-    pub poll: Span,
+    pub poll_interval: Span,
     /// How long a cache lease lasts. Meanwhile, other clients wait for the lease holder to fetch the document.
     #[span(10s, 10ms..=600s)]
-    pub lease: Span,
+    pub lease_ttl: Span,
     /// How long the assistant takes to generate an answer that it has not cached.
     #[span(50ms, 0ms..=10s)]
-    pub compose: Span,
+    pub generation_time: Span,
     /// How long the assistant takes to embed one document with a new model.
     #[span(200ms, 1ms..=600s)]
-    pub embed: Span,
+    pub embedding_time: Span,
     #[common(10ms)]
     pub latency_min: Span,
     #[common(20ms)]
@@ -62,17 +59,17 @@ pub struct Settings {
     #[common]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common]
-    pub think: Span,
+    pub think_time: Span,
     #[common(70)]
     pub reads_share: u64,
     #[common]
     pub timeout: Span,
     #[common]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -95,18 +92,18 @@ pub struct Potholes {
     /// The cache compares versions instead of using leases, but a document's text and version are read separately.
     /// Stale text can be cached with a new version, and the invalidation then skips it (Meta 2022).
     #[breaks("Cache stale data under a new version", "bounded-staleness", "convergent")]
-    pub drop_if_older: bool,
+    pub non_atomic_version: bool,
     /// The index and the assistant apply changes in the order of arrival and ignore their versions, so a deleted
     /// document can reappear.
     #[breaks("Last update to arrive wins", "bounded-staleness", "convergent")]
     pub last_arrival_wins: bool,
     /// The assistant compares queries embedded by the new model with documents embedded by the old model. The vectors
     /// have the same length but belong to different spaces.
-    #[breaks("Mixed embedding models", RequestedDocumentReturned, "bounded-staleness", "convergent")]
+    #[breaks("Mixed embedding models", CorrectRetrieval, "bounded-staleness", "convergent")]
     pub mixed_models: bool,
     /// The assistant reuses a cached answer for any similar question, regardless of which tenant asks it.
     #[breaks("Answer cache shared across tenants", TenantIsolation, "bounded-staleness", "convergent")]
-    pub no_customer: bool,
+    pub shared_answer_cache: bool,
 }
 
 /// How many times a client retries a cache lookup, `CACHE_RETRY_INTERVAL` apart, before it reads from the store.
@@ -116,19 +113,19 @@ pub const CACHE_RETRY_INTERVAL: Span = Span::millis(50);
 impl Settings {
     /// Returns the index of the tenant that `client` belongs to.
     pub fn tenant_index_of(&self, client: ActorId) -> u8 {
-        let index = client.number().saturating_sub(1) % u16::from(self.customers.max(1));
+        let index = client.number().saturating_sub(1) % u16::from(self.tenants.max(1));
         u8::try_from(index).unwrap_or_default()
     }
 
-    /// Returns the longest real time for which a derived copy may serve stale data: `max_age` plus 25 % and 1 ms. The margin
-    /// allows for clock drift, because a copy measures `max_age` on its own clock, which may run 20 % slow.
+    /// Returns the longest real time for which a derived copy may serve stale data: `max_staleness` plus 25 % and 1 ms. The margin
+    /// allows for clock drift, because a copy measures `max_staleness` on its own clock, which may run 20 % slow.
     pub fn real_time_staleness_bound(&self) -> Span {
-        Span(self.max_age.0 / 4 * 5) + Span::millis(1)
+        Span(self.max_staleness.0 / 4 * 5) + Span::millis(1)
     }
 
     /// An upper bound on the time that the store needs to process simultaneous requests from all other actors.
     fn max_store_queue_delay(&self) -> Span {
-        self.work * (8 + 4 * u64::from(self.clients))
+        self.processing_time * (8 + 4 * u64::from(self.clients))
     }
 
     /// Returns an upper bound on a client's response time after all faults have healed. It allows for timeouts, for waiting while
@@ -154,10 +151,15 @@ impl Settings {
                 "four times the store's queueing delay",
                 self.max_store_queue_delay() * 4,
             ),
-            Relation::at_least("poll_interval", self.poll, "100 × processing_time", self.work * 100),
+            Relation::at_least(
+                "poll_interval",
+                self.poll_interval,
+                "100 × processing_time",
+                self.processing_time * 100,
+            ),
             Relation::at_least(
                 "client_deadline",
-                self.give_up,
+                self.client_deadline,
                 "the longest recovery time",
                 self.max_recovery_time(),
             ),

@@ -135,13 +135,13 @@ impl PrimaryStore {
                     Some(version)
                 };
                 let known = self.in_memory_state.row_or_default(document).version;
-                Message::Done { number, version, known }
+                Message::Ack { number, version, known }
             }
             Message::Read { number, document } => {
                 let row = self.in_memory_state.row_or_default(document);
                 Message::Found { number, source: document, row }
             }
-            Message::Since { place, asked } => {
+            Message::Poll { place, asked } => {
                 let (state, upto) = (&self.in_memory_state, self.in_memory_state.last_position);
                 let skips_log = context.settings().potholes.dual_write && place > 0;
                 let rows: Arc<[_]> = if skips_log { [].into() } else { state.changes_after(place) };

@@ -42,7 +42,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &Durable
             assistant.index.follower.applied_change_log_position()
         }
         Some(Actor::Client(client)) => {
-            client.fill_view(view, super::client::DocumentRequest::display_label);
+            client.fill_view(view, super::client::DocumentRequest::short_label);
             if let Some((document, _)) = client.memory.told {
                 view.headline = format!("Client of the tenant “{}”", document.tenant_name());
                 view.badge = format!("tenant {}", document.tenant_name());
@@ -59,7 +59,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, stored: &Durable
             _ => format!("At position {position} of the change log"),
         };
     }
-    view.add_field("place", "change log position", position, "");
+    view.add_field("position", "change log position", position, "");
 }
 
 /// Returns the version of document `id` on the node that runs the service `kind`. Returns `None` if that node is a
@@ -97,7 +97,7 @@ pub(super) fn state_panels(cluster: &ClusterState<'_>) -> Vec<StatePanel> {
 pub(super) fn shown_documents(settings: &Settings, written: impl Fn(DocumentId) -> bool) -> Vec<DocumentId> {
     let of = |customer| (0..DOCUMENT_TITLES.len() as u8).map(move |subject| DocumentId { customer, subject });
     let is_shown = |document: &DocumentId| document.subject < settings.documents || written(*document);
-    (0..settings.customers).flat_map(of).filter(is_shown).collect()
+    (0..settings.tenants).flat_map(of).filter(is_shown).collect()
 }
 
 /// Builds the table of each node's version of every document, one row per node. Entries that differ from the store's

@@ -38,7 +38,7 @@ pub(super) fn draw(cluster: &ClusterState<'_>, past: &TraceSoFar<'_>) -> Whitebo
         past.facts(past.timeline_window(timeline_span(cluster))).filter_map(extract_read).collect();
     let violating_read = find_violating_read(past, &reads);
     let latest = past.facts::<Fact>((Time::ZERO, past.now())).rev().find_map(|(.., fact)| match fact {
-        Fact::Writes { document, .. } | Fact::Answered { document, .. } => Some(*document),
+        Fact::Writes { document, .. } | Fact::ResponseReceived { document, .. } => Some(*document),
         _ => None,
     });
     // Under load, following the latest request would switch documents too fast to read.
@@ -55,7 +55,7 @@ fn timeline_span(cluster: &ClusterState<'_>) -> Span {
 }
 
 fn extract_read((received_at, client, fact): (Time, ActorId, &Fact)) -> Option<CompletedRead<'_>> {
-    let Fact::Answered { ref text, ref answer, node, document, source } = *fact else { return None };
+    let Fact::ResponseReceived { ref text, ref answer, node, document, source } = *fact else { return None };
     let is_read = !text.contains('=') && !text.starts_with("delete");
     is_read.then_some(CompletedRead {
         received_at,
@@ -147,15 +147,15 @@ fn document_history_on_service(
     kind: ServiceKind,
     id: DocumentId,
 ) -> Vec<DocumentChange> {
-    use Fact::{Drops, Keeps, Starts, Takes, Writes};
+    use Fact::{Applied, Cached, Invalidated, Starts, Writes};
     let from =
         Time(past.timeline_window(timeline_span(cluster)).0.0.saturating_sub(timeline_span(cluster).0 * 2));
     let own = past.facts::<Fact>((from, past.now())).filter(|(_, node, _)| *node == node_id_of(kind));
     let change = |(at, _, fact): (Time, ActorId, &Fact)| match fact {
-        Writes { document, text, .. } | Takes { document, text, .. } | Keeps { document, text } => {
+        Writes { document, text, .. } | Applied { document, text, .. } | Cached { document, text } => {
             (*document == id).then(|| DocumentChange { at, new_text: Some(text.to_string()) })
         }
-        Drops { document } if *document == id => Some(DocumentChange { at, new_text: None }),
+        Invalidated { document } if *document == id => Some(DocumentChange { at, new_text: None }),
         Starts { kind } if *kind != PrimaryStore => Some(DocumentChange { at, new_text: None }),
         _ => None,
     };

@@ -43,7 +43,7 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
     let (changes, mut found) = (recent_changes(past), Vec::new());
     let violates = |it: Invariant| violation.id == it.name() && violation.at == past.time_in_view();
     let early = past.facts::<Fact>((violation.at, violation.at)).find_map(|(_, device, fact)| match fact {
-        Fact::Takes { change, .. } if violates(Invariant::CausalDelivery) => Some((device, change)),
+        Fact::Takes { change, .. } if violates(Invariant::Causal) => Some((device, change)),
         _ => None,
     });
     if let Some((device, change)) = early {
@@ -81,7 +81,7 @@ pub(super) fn find_anomalies(cluster: &Cluster<'_, DocumentsLab>, past: &TraceSo
         let is_divergent = |it: &Replica| {
             it.have == replica.have && it.document.format_contents() != replica.document.format_contents()
         };
-        if violates(Invariant::StrongConvergence)
+        if violates(Invariant::Convergent)
             && let Some((other, _)) = view::device_replicas(cluster).find(|(_, it)| is_divergent(it))
         {
             let explanation = format!(

@@ -1,7 +1,7 @@
 //! The client workload. Each client is a user who edits the document on their own device.
 
 use super::message::InsertPosition::{After, End, Start};
-use super::message::UserRequest::{self, Add, Count, Delete, Put, ReadList, Tag, Untag};
+use super::message::UserRequest::{self, Add, Count, Delete, Put, Read, Tag, Untag};
 use super::{Context, DeviceResponse, DocumentsLab, Fact, Message, Settings, Timer};
 use sim::client::{UniqueValueGenerator, excerpt};
 use sim::prelude::*;
@@ -42,7 +42,7 @@ impl Requests for UserState {
     fn choose(client: &mut Client<Self>, context: &mut Context<'_>) -> Option<UserRequest> {
         let (mut draw, person) = (context.new_rng(), &mut client.memory);
         if draw.random_range(0..100) < context.settings().reads_share {
-            return Some(ReadList);
+            return Some(Read);
         }
         Some(match draw.random_range(0..20) {
             0 | 1 => Put { key: "shop".into(), value: person.generate_unique_text(context) },
@@ -66,7 +66,7 @@ impl Requests for UserState {
 
     fn begin(&mut self, ask: &UserRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let (function, key, input): (_, &str, Option<Value>) = match ask {
-            ReadList => ("read", "list", None),
+            Read => ("read", "list", None),
             Add { text, .. } => ("add", "list", Some(text.to_value())),
             Delete { text } => ("delete", "list", Some(text.to_value())),
             Put { key, value } => ("put", key, Some(value.to_value())),
@@ -74,7 +74,7 @@ impl Requests for UserState {
             Untag { tag } => ("untag", "tags", Some(tag.to_value())),
             Count { by } => ("count", "count", Some(by.to_value())),
         };
-        let id = context.invoke_operation(function, key, input, ask.display_label());
+        let id = context.invoke_operation(function, key, input, ask.label());
         (id, ActorId::node(context.me().number()))
     }
 
@@ -85,10 +85,14 @@ impl Requests for UserState {
         context: &mut Context<'_>,
     ) -> Option<Span> {
         let (text, node) = (pending.request.label().into(), pending.node);
-        context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
+        context.report_fact(if is_retry {
+            Fact::Retried { text, node }
+        } else {
+            Fact::RequestSent { text, node }
+        });
         context.rule("request", || {
             let verb = if is_retry { "resends" } else { "sends" };
-            format!("{verb} “{}” to its own device, {node}", pending.request.display_label())
+            format!("{verb} “{}” to its own device, {node}", pending.request.label())
         });
         context.send(node, Message::Request { number: pending.number, ask: pending.request.clone() });
         Some(context.settings().timeout)
@@ -111,7 +115,7 @@ impl Requests for UserState {
                 (OperationOutcome::Failed, None)
             }
         };
-        context.report_fact(Fact::Answered { text, answer: answer_label, node: from });
+        context.report_fact(Fact::ResponseReceived { text, answer: answer_label, node: from });
         client.complete_request(pending.id, outcome, output, from, context);
     }
 }
@@ -126,8 +130,8 @@ fn parse_request(verb: &str, arguments: &[Arc<str>]) -> Result<UserRequest, Stri
     }
     let arguments: Vec<&str> = arguments.iter().map(|word| &**word).collect();
     Ok(match (verb, &arguments[..]) {
-        ("look", []) => ReadList,
-        ("look", _) => return Err("expected nothing after the client's name, as in “read c1”".to_owned()),
+        ("read", []) => Read,
+        ("read", _) => return Err("expected nothing after the client's name, as in “read c1”".to_owned()),
         ("add", [text] | [text, "end"]) => Add { text: require_non_empty(text)?, at: End },
         ("add", [text, "top"]) => Add { text: require_non_empty(text)?, at: Start },
         ("add", [text, "after", other]) => Add { text: require_non_empty(text)?, at: After(require_non_empty(other)?) },
@@ -161,7 +165,7 @@ fn require_non_empty(word: &str) -> Result<Arc<str>, String> {
 pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let OperationRecord { client, key, function, .. } = operation;
     Some(match (*function, operation.input.first()) {
-        ("read", _) => format!("look {client}"),
+        ("read", _) => format!("read {client}"),
         ("put", Some(Value::Text(value))) => format!("put {client} {key}={value}"),
         ("count", Some(Value::Int(by))) => format!("count {client} {by}"),
         (_, Some(Value::Text(text))) => format!("{function} {client} {text}"),
@@ -198,7 +202,7 @@ mod tests {
             ("tag", ""),
             ("count", "0"),
             ("count", "-1"),
-            ("look", "twice"),
+            ("read", "twice"),
         ] {
             assert!(parse(verb, words).is_err(), "{verb} {words}");
         }

@@ -38,7 +38,7 @@ impl Device {
     pub fn start(durable: &Replica, context: &mut Context<'_>) -> Self {
         let peers = context.settings().device_ids().filter(|other| *other != context.me());
         let peers = peers.map(|other| (other, PeerState::default())).collect();
-        context.set_timer(Timer::AntiEntropy, context.settings().beat);
+        context.set_timer(Timer::Sync, context.settings().sync_interval);
         let samples_for_tombstone_expiry = (Default::default(), context.monotonic_time(), Default::default());
         if context.settings().potholes.send_before_durable {
             let next = ChangeId::new(context.me(), durable.have.sequence_of(context.me()) + 1);
@@ -76,7 +76,7 @@ impl Device {
             Event::Message { from, message } => match message {
                 Message::Request { number, ask } => self.on_request(from, number, &ask, context),
                 Message::Changes { changes } => self.on_changes(from, &changes, context),
-                Message::Have { have, closed, wants } => {
+                Message::VersionVector { have, closed, wants } => {
                     let peer = self.peers.entry(from).or_default();
                     peer.applied_changes = peer.applied_changes.union(&have);
                     peer.stable_changes = peer.stable_changes.union(&closed);
@@ -87,12 +87,12 @@ impl Device {
                 Message::File { file, wants } => self.on_snapshot(from, file, wants, context),
                 Message::Reply { .. } => {}
             },
-            Event::Timer(Timer::AntiEntropy) => {
+            Event::Timer(Timer::Sync) => {
                 self.garbage_collect_tombstones(context);
                 let wants_reply = !context.settings().potholes.send_once;
                 context.rule("sync", || self.describe_sync(wants_reply));
                 self.peers.keys().for_each(|other| self.send_version_vector(*other, wants_reply, context));
-                context.set_timer(Timer::AntiEntropy, context.settings().beat);
+                context.set_timer(Timer::Sync, context.settings().sync_interval);
             }
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             Event::Timer(_) | Event::LabCommand { .. } | Event::DiskFailed { .. } => {}
@@ -102,12 +102,12 @@ impl Device {
     // --- user requests ---
 
     fn on_request(&mut self, from: ActorId, number: u64, request: &UserRequest, context: &mut Context<'_>) {
-        if *request != UserRequest::ReadList {
+        if *request != UserRequest::Read {
             self.execute_unless_duplicate(number, request, context);
         }
         let list = self.replica.document.visible_list_item_texts();
         let answer = match request {
-            UserRequest::ReadList => DeviceResponse::Shows { list },
+            UserRequest::Read => DeviceResponse::Shows { list },
             _ if self.replica.full => DeviceResponse::Full { list },
             _ => DeviceResponse::Done { list },
         };
@@ -123,7 +123,7 @@ impl Device {
             context.rule("edit", || {
                 format!("does not execute request {request_id} again, because it has already executed request {latest}")
             });
-            return context.report_fact(Fact::Recognised { number: request_id });
+            return context.report_fact(Fact::DuplicateDetected { number: request_id });
         }
         let full = matches!(ask, UserRequest::Add { .. }) && list.len() >= MAX_LIST_ITEMS;
         match self.edit_for_request(ask, context).filter(|_| !full) {
@@ -136,7 +136,7 @@ impl Device {
     fn edit_for_request(&self, request: &UserRequest, context: &mut Context<'_>) -> Option<Edit> {
         let document = &self.replica.document;
         match request {
-            UserRequest::ReadList => None,
+            UserRequest::Read => None,
             UserRequest::Add { text, at } => Some(self.build_insert_edit(text, at, context)),
             UserRequest::Delete { text } => {
                 let (item, _) = document.list.visible_items().into_iter().find(|(_, it)| it.text == *text)?;
@@ -191,7 +191,7 @@ impl Device {
         context.concerns(&(change.id, &change.edit));
         explain::explain_merge(&self.replica.document, &change, context);
         if context.is_replaying_for_explanation()
-            && context.settings().potholes.forget_deletes_by_age
+            && context.settings().potholes.expire_tombstones
             && let Some(text) = self.describe_unexpired_parent(&change.edit, context.monotonic_time())
         {
             context.rule("list", || text);
@@ -229,7 +229,7 @@ impl Device {
 
     fn send_version_vector(&self, to: ActorId, wants_reply: bool, context: &mut Context<'_>) {
         let Replica { have, closed, .. } = self.replica;
-        self.send_after_sync(to, Message::Have { have, closed, wants: wants_reply }, context);
+        self.send_after_sync(to, Message::VersionVector { have, closed, wants: wants_reply }, context);
     }
 
     /// Sends a device the changes that its version vector `peer_version` lacks, or the full document if they are no longer in the log.
@@ -256,7 +256,7 @@ impl Device {
     }
 
     fn on_changes(&mut self, from: ActorId, changes: &[Arc<Change>], context: &mut Context<'_>) {
-        let at_once = context.settings().potholes.apply_at_once;
+        let at_once = context.settings().potholes.no_causal_delivery;
         // The sender of a change has stored both the change and its causal dependencies.
         let peer = self.peers.entry(from).or_default();
         for change in changes {
@@ -293,7 +293,7 @@ format!("ignores “{new}” as a duplicate, because it already has “{old}” 
             }
         }
         for change in self.buffered_changes.iter().filter(|change| !already_buffered.contains(&change.id)) {
-            context.report_fact(Fact::Waits { change: Arc::clone(change) });
+            context.report_fact(Fact::Buffered { change: Arc::clone(change) });
             explain::explain_delivery(&self.replica.have, change, false, context);
         }
         self.send_version_vector(from, changes.len() == MAX_CHANGES_PER_BATCH, context);
@@ -304,7 +304,7 @@ format!("ignores “{new}” as a duplicate, because it already has “{old}” 
     /// true, and otherwise with this device's version vector.
     fn on_snapshot(&mut self, from: ActorId, theirs: Snapshot, wants_reply: bool, context: &mut Context<'_>) {
         let (potholes, replica) = (context.settings().potholes, &self.replica);
-        let (how, is_needed) = match (potholes.newest_file_wins, potholes.forget_deletes_by_age) {
+        let (how, is_needed) = match (potholes.newest_file_wins, potholes.expire_tombstones) {
             (true, _) => (LastModifiedWins, !replica.have.dominates(&theirs.have)),
             (_, true) => (UnionIgnoringDeletes, true),
             // The snapshot is not needed while the missing changes are still available individually.
@@ -347,7 +347,7 @@ format!("ignores “{new}” as a duplicate, because it already has “{old}” 
     /// Garbage-collects tombstones in two phases. First it marks as stable the changes that every device has applied. Then it
     /// removes the tombstones whose deletion every device has reported as stable.
     fn garbage_collect_tombstones(&mut self, context: &mut Context<'_>) {
-        let early = context.settings().potholes.forget_deletes_by_age;
+        let early = context.settings().potholes.expire_tombstones;
         let (closed, stable_everywhere) = if early {
             let old =
                 self.refresh_changes_past_tombstone_lifetime(context.settings(), context.monotonic_time());
@@ -380,7 +380,7 @@ format!("ignores “{new}” as a duplicate, because it already has “{old}” 
             let before = self.replica.document.list.len();
             self.apply_and_persist(DiskRecord::Drop(stable_everywhere), context);
             let count = before - self.replica.document.list.len();
-            context.report_fact(Fact::Forgets { count, early });
+            context.report_fact(Fact::Collected { count, early });
         }
     }
 
@@ -404,7 +404,7 @@ format!("ignores “{new}” as a duplicate, because it already has “{old}” 
     /// estimated from samples of the device's version vector. This call takes a new sample if the last one is a lifetime old.
     fn refresh_changes_past_tombstone_lifetime(&mut self, settings: &Settings, now: Time) -> VersionVector {
         let (last, since, _) = self.samples_for_tombstone_expiry;
-        if now.since(since) >= settings.forget_after {
+        if now.since(since) >= settings.tombstone_ttl {
             self.samples_for_tombstone_expiry = (self.replica.have, now, last);
         }
         self.samples_for_tombstone_expiry.2

@@ -125,7 +125,7 @@ impl ExpectedDocumentContents {
                         remover => format!("it knows that {remover} removed that tag"),
                     };
                     let sentence = format!("{device} still shows the tag “{name}”, although {removal}");
-                    report.violation(Invariant::DeletedStaysDeleted, sentence);
+                    report.violation(Invariant::NoResurrection, sentence);
                     report.concerns(&(device, name, id, id.device()));
                 }
                 _ => {}
@@ -143,7 +143,7 @@ impl ExpectedDocumentContents {
             });
             report.concerns(&(device, author, id, value));
             let Some(shown) = entry else { continue };
-            report.violation_if(put.seen.contains(shown.id), Invariant::LaterWriteWins, || {
+            report.violation_if(put.seen.contains(shown.id), Invariant::CausalOverwrites, || {
                 format!("{device} shows {key}={}, although {author} had seen that value and replaced it with {value}", shown.value)
             });
             report.concerns(&(device, author, id, value, shown.id, &shown.value));

@@ -70,7 +70,7 @@ pub(super) fn explain_delivery(
 /// result. It does not modify the document.
 pub(super) fn explain_merge(document: &Document, change: &Change, context: &mut Context<'_>) {
     let (potholes, is_author) = (context.settings().potholes, change.id.device() == context.me());
-    if potholes.forget_deletes_by_age
+    if potholes.expire_tombstones
         && let Edit::Insert { text, spot, .. } = &change.edit
         && spot.parent.is_some_and(|id| document.list.get(id).is_none())
     {

@@ -1,23 +1,23 @@
 //! Facts that devices and users report. They feed monitors, measures and lesson conditions.
 
 use super::Change;
-use super::names::DISPLAY_NAMES;
 use sim::prelude::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     /// A device made a local change. `has` is the number of changes that it has now applied.
-    #[named("takes")]
     #[says("{me} {}", change.edit.describe_action())]
     #[values(change.id.device(), change.id.number, change.edit.to_trace_text(), has)]
+    #[named("applied")]
     Makes { change: Arc<Change>, has: u64 },
     #[says("{me} applies {}'s change “{}”", change.id.device(), change.edit.label())]
     #[values(change.id.device(), change.id.number, change.edit.to_trace_text(), has)]
+    #[named("applied")]
     Takes { change: Arc<Change>, has: u64 },
     /// A device buffered a change whose causal dependencies have not arrived.
     #[says("{me} buffers a change from {} until the changes that it depends on arrive", change.id.device())]
     #[values(change.id.device(), change.id.number)]
-    Waits { change: Arc<Change> },
+    Buffered { change: Arc<Change> },
     #[says("{}", describe_snapshot_merge(me, *from, *replaced))]
     #[values(from, if *replaced { 1u64 } else { 0 })]
     #[matters]
@@ -26,22 +26,18 @@ pub enum Fact {
     /// every device to confirm the deletions.
     #[says("{}", describe_tombstone_gc(me, *count, *early))]
     #[values(count)]
-    Forgets { count: u64, early: bool },
+    Collected { count: u64, early: bool },
     #[says("{me} recognises request {number} as a duplicate")]
-    Recognised { number: u64 },
+    DuplicateDetected { number: u64 },
 
-    #[says("{me} sends the request “{}” to {node}", DISPLAY_NAMES.reword(text))]
-    Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} resends the request “{}” to {node}", DISPLAY_NAMES.reword(text))]
+    #[says("{me} sends the request “{}” to {node}", text)]
+    RequestSent { text: Arc<str>, node: ActorId },
+    #[says("{me} resends the request “{}” to {node}", text)]
     Retried { text: Arc<str>, node: ActorId },
-    #[says(
-        "{me} receives {} from {node} in response to “{}”",
-        quote_client_result(answer),
-        DISPLAY_NAMES.reword(text)
-    )]
+    #[says("{me} receives {} from {node} in response to “{}”", quote_client_result(answer), text)]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
-    #[says("{me} gives up on the request “{}” without learning its outcome", DISPLAY_NAMES.reword(text))]
+    ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId },
+    #[says("{me} gives up on the request “{}” without learning its outcome", text)]
     #[matters]
     GaveUp { text: Arc<str> },
 }

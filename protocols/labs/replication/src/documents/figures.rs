@@ -5,7 +5,7 @@ use super::{ChangeId, ChildSide, ListCrdt, TreePosition, VersionVector};
 use sim::figure::{Axis, CurvePoint, FigureReproductionMethod};
 use sim::{ActorId, bars};
 
-const SPLIT_LETTER_PAIRS_CURVE_NAME: &str = "letters torn apart";
+const SPLIT_LETTER_PAIRS_CURVE_NAME: &str = "adjacent letters split by interleaving";
 const LIST_CRDT_ALGORITHM_LABELS: [&str; 2] = ["newest first (RGA)", "separate subtrees (Fugue)"];
 /// The words that two devices type concurrently in the interleaving figure. Each is typed backwards, with every letter inserted
 /// in front of the previous one.

@@ -29,7 +29,7 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
         "The user adds an item at the end of the list, at the “top”, or after another item (“after tea”).",
     ),
     CommandSpec::request("delete", "delete c1 milk", "The user deletes an item from the list."),
-    CommandSpec::request("look", "read c1", "The user reads the list on their own device."),
+    CommandSpec::request("read", "read c1", "The user reads the list on their own device."),
     CommandSpec::request(
         "put",
         "put c1 shop=corner",
@@ -61,8 +61,7 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
-    let safety =
-        [StrongConvergence, CausalDelivery, NoLostEdits, LaterWriteWins, NoInterleaving, DeletedStaysDeleted];
+    let safety = [Convergent, Causal, NoLostEdits, CausalOverwrites, NonInterleaving, NoResurrection];
     let mut claims = Vec::from(safety.map(always));
     if settings.can_guarantee_progress() {
         claims.push(always(EventualDelivery));
@@ -82,10 +81,10 @@ pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
 
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
-    if !settings.potholes.forget_deletes_by_age {
+    let mut notes = SettingNotes::new(parameters);
+    if !settings.potholes.expire_tombstones {
         let behaviour = "a device keeps each tombstone until every device has received it";
-        notes.note_if_overridden("forget_after", "forget_deletes_by_age", behaviour);
+        notes.note_if_overridden("tombstone_ttl", "expire_tombstones", behaviour);
     }
     notes.into_notes()
 }

@@ -10,15 +10,15 @@ sim::measures! {
     let answers = ResponseStats::from_successes(trace, end);
 
     /// Requests completed per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// The median latency of successful requests.
     latency_p50 in "ms" = answers.latency_percentile_ms(50);
     /// The 99th percentile latency of successful requests.
     latency_p99 in "ms" = answers.latency_percentile_ms(99);
     /// The average time that a change takes to get from its author to another device.
-    behind in "ms" = propagation_delays_ms(trace).mean();
+    propagation_delay in "ms" = propagation_delays_ms(trace).mean();
     /// The number of changes that were buffered until their causal dependencies arrived.
-    waited = count_facts!(trace, Fact::Waits { .. });
+    buffered = count_facts!(trace, Fact::Buffered { .. });
 }
 
 /// The time in milliseconds from when each change was made until each other device applied it.
@@ -40,6 +40,6 @@ sim::plots! {
     /// The number of changes that each device has applied. A device's curve diverges from the others while it
     /// is offline and rejoins them when it reconnects.
     "changes": "Changes on each device" in "changes" {
-        "" => PlottedQuantity::fact_value_per_actor("takes", 3),
+        "" => PlottedQuantity::fact_value_per_actor("applied", 3),
     }
 }

@@ -17,9 +17,8 @@ pub enum InsertPosition {
 /// A user's request to their device.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum UserRequest {
-    #[says("look")]
-    #[named("look")]
-    ReadList,
+    #[says("read")]
+    Read,
     #[says("add {text}")]
     Add { text: Arc<str>, at: InsertPosition },
     #[says("delete {text}")]
@@ -30,16 +29,8 @@ pub enum UserRequest {
     Tag { tag: Arc<str> },
     #[says("untag {tag}")]
     Untag { tag: Arc<str> },
-    #[says("count {by}")]
+    #[says("count +{by}")]
     Count { by: u64 },
-}
-
-impl UserRequest {
-    /// Returns the request's label in the wording that users see. It can differ from `label()`, whose text must not change
-    /// because it is part of the hash that identifies a run's trace.
-    pub(super) fn display_label(&self) -> String {
-        super::names::DISPLAY_NAMES.reword(&self.label()).into_owned()
-    }
 }
 
 /// A device's response to its user. It always includes the visible items of the shared document's list.
@@ -66,8 +57,8 @@ impl DeviceResponse {
 #[derive(Clone, Debug, Serialize, sim::Message)]
 pub enum Message {
     #[named(ask.kind())]
-    #[says("{}", ask.display_label())]
-    #[detail("request {number}: {}", ask.display_label())]
+    #[says("{}", ask.label())]
+    #[detail("request {number}: {}", ask.label())]
     #[asks]
     Request { number: u64, ask: UserRequest },
     #[says("{}", answer.label())]
@@ -83,7 +74,7 @@ pub enum Message {
     #[says("has {}", pluralize(have.change_count(), "change"))]
     #[detail("the sender's version vector covers {changes}{and_requests_the_rest}", changes = pluralize(have.change_count(), "change"), and_requests_the_rest = if *wants { "; the sender requests the missing changes" } else { "" })]
     #[routine]
-    Have { have: VersionVector, closed: VersionVector, wants: bool },
+    VersionVector { have: VersionVector, closed: VersionVector, wants: bool },
     /// The full document. `wants` asks the receiver to send its own in return.
     #[says("full document")]
     #[detail("the full document ({})", file.document.format_contents())]

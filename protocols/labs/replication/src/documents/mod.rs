@@ -85,14 +85,10 @@ pub enum Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// A device garbage-collects tombstones and sends its version vector to the others.
-    #[named("beat")]
-    AntiEntropy,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Sync,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(

@@ -98,11 +98,11 @@ impl sim::Monitor<DocumentsLab> for Monitor {
                 self.set_delivery_deadline(at, change.id);
             }
             (Fact::Takes { change, .. }, _) => self.on_remote_change(id, change, report),
-            (Fact::Asked { node, .. }, Some(Actor::Person(user))) => {
+            (Fact::RequestSent { node, .. }, Some(Actor::Person(user))) => {
                 let session = self.sessions.entry(*node).or_default();
                 (session.pending_request_id, session.pending_change) = (user.last_request_number(), None);
             }
-            (Fact::Answered { answer, node, .. }, _) => self.on_user_response(*node, answer, report),
+            (Fact::ResponseReceived { answer, node, .. }, _) => self.on_user_response(*node, answer, report),
             _ => {}
         }
         // The remaining checks are for facts that change a device's document.
@@ -112,11 +112,11 @@ impl sim::Monitor<DocumentsLab> for Monitor {
             Fact::Takes { change, .. } => {
                 if let Edit::Untag { tag, .. } = &change.edit {
                     let survives = !device.replica().document.tag_addition_ids(tag).is_empty();
-                    report.goal_reached_if(survives, Invariant::SometimesConcurrentAddWins);
+                    report.goal_reached_if(survives, Invariant::TagSurvivesConcurrentRemoval);
                 }
             }
             Fact::Copied { .. } => *self.applied_changes(id) = device.replica().have,
-            Fact::Forgets { .. } => {}
+            Fact::Collected { .. } => {}
             _ => return,
         }
         self.check_document(id, device, report);
@@ -241,12 +241,12 @@ impl Monitor {
             let sentence = format!(
                 "{actor} applied {author}'s change “{edit}” before receiving all the changes that {author} had seen"
             );
-            report.violation(Invariant::CausalDelivery, sentence);
+            report.violation(Invariant::Causal, sentence);
             let missing = self.first_missing_change(&have, &change.seen);
             report.concerns(&(actor, author, change.id, &change.edit, missing));
         }
         let is_concurrent = have.sequence_of(actor) > change.seen.sequence_of(actor);
-        report.goal_reached_if(is_concurrent, Invariant::SometimesConcurrentEdits);
+        report.goal_reached_if(is_concurrent, Invariant::TwoDevicesEditConcurrently);
         self.applied_changes(actor).mark_included(change.id);
     }
 
@@ -286,7 +286,7 @@ impl Monitor {
                     deleter => format!("{actor} knows that {deleter} deleted it"),
                 };
                 let sentence = format!("“{text}” is still on {actor}'s list, although {reason}");
-                report.violation(Invariant::DeletedStaysDeleted, sentence);
+                report.violation(Invariant::NoResurrection, sentence);
                 report.concerns(&(actor, text, id, by, by.device()));
             } else if tracked.deleted_by.is_empty() && shown != Some(text) {
                 let origin = match id.device() {
@@ -309,7 +309,7 @@ impl Monitor {
                 "“{text}” has reappeared on {actor}'s list, although every device had received {}'s deletion of it",
                 by.device()
             );
-            report.violation(Invariant::DeletedStaysDeleted, sentence);
+            report.violation(Invariant::NoResurrection, sentence);
             report.concerns(&(actor, text, id, by, by.device()));
         }
         self.expected_contents.check_document(actor, device.replica(), report);
@@ -318,7 +318,7 @@ impl Monitor {
                 "“{stranger}” was inserted concurrently between “{one}” and “{other}”, which one user had added \
                  next to each other"
             );
-            report.violation(Invariant::NoInterleaving, sentence);
+            report.violation(Invariant::NonInterleaving, sentence);
             report.concerns(&(actor, one, stranger, other));
         }
         let contents: Arc<str> = document.format_contents().into();
@@ -329,7 +329,7 @@ impl Monitor {
             let sentence = format!(
                 "{actor} and {other} have the same version vector, but {actor} shows “{ours}” and {other} shows “{theirs}”"
             );
-            report.violation(Invariant::StrongConvergence, sentence);
+            report.violation(Invariant::Convergent, sentence);
             report.concerns(&(actor, other, first_difference([&contents, &last.formatted_document])));
         }
         self.device_states.entry(actor).or_default().formatted_document = contents;
@@ -369,7 +369,7 @@ fn abridge_to_difference(documents: [&str; 2]) -> [String; 2] {
 fn check_register_write(change: &Change, device: &Device, report: &mut MonitorReport) {
     let Edit::Put { key, value, .. } = &change.edit else { return };
     let Some(shown) = device.replica().document.map.get(key) else { return };
-    report.violation_if(shown.id != change.id, Invariant::LaterWriteWins, || {
+    report.violation_if(shown.id != change.id, Invariant::CausalOverwrites, || {
         let (me, old, other) = (change.id.device(), &shown.value, shown.id.device());
         format!(
             "{me} set the key “{key}” to {value}, but still shows {old}, the older value that {other} had set"
@@ -422,14 +422,14 @@ mod tests {
         let (first, second, heard, too) = (makes(1), makes(2), takes(1), takes(2));
         let both = [(0, N1, MonitorEvent::Fact(&first)), (0, N2, MonitorEvent::Fact(&heard))];
         let then = |more: &[_]| violations_after(&[&both[..], more].concat());
-        let look = Fact::Recognised { number: 1 };
+        let look = Fact::DuplicateDetected { number: 1 };
         let (makes, look) = (MonitorEvent::Fact(&second), MonitorEvent::Fact(&look));
         let arrives = (2, N2, MonitorEvent::Fact(&too));
         assert_eq!(then(&[(1, N1, makes.clone()), arrives, (20, N1, look.clone())]), [""; 0]);
-        assert_eq!(then(&[(1, N1, makes.clone()), (20, N1, look.clone())]), ["every change arrives"]);
+        assert_eq!(then(&[(1, N1, makes.clone()), (20, N1, look.clone())]), ["eventual-delivery"]);
         let cut = [(0, N1, MonitorEvent::Disturbed), (1, N1, makes), (20, N1, look.clone())];
         assert_eq!(then(&cut), [""; 0]);
         let mended = [(21, N1, MonitorEvent::Healed), (22, N1, look.clone()), (40, N1, look)];
-        assert_eq!(then(&[&cut[..], &mended].concat()), ["every change arrives"]);
+        assert_eq!(then(&[&cut[..], &mended].concat()), ["eventual-delivery"]);
     }
 }

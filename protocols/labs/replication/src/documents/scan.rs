@@ -11,11 +11,11 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DocumentsLab>) -> Vec<(Invar
         let differs = |other: &Replica| other.document.format_contents() != one.document.format_contents();
         for (b, _) in devices[at + 1..].iter().filter(|(_, other)| other.have == one.have && differs(other)) {
             let sentence = format!("{a} and {b} have the same version vector but show different documents");
-            violations.push((Invariant::StrongConvergence, sentence));
+            violations.push((Invariant::Convergent, sentence));
         }
         if has_interleaving_anomaly(&one.document.list) {
             violations
-                .push((Invariant::NoInterleaving, format!("on {a}, a concurrent insertion separates two items that one user added next to each other")));
+                .push((Invariant::NonInterleaving, format!("on {a}, a concurrent insertion separates two items that one user added next to each other")));
         }
     }
     violations

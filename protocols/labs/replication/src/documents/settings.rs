@@ -13,7 +13,7 @@ pub struct Settings {
     pub nodes: u16,
     /// How often a device sends its version vector to the others, so that they can send the changes that it lacks.
     #[span(500ms, 10ms..=60s)]
-    pub beat: Span,
+    pub sync_interval: Span,
     #[common(10ms)]
     pub latency_min: Span,
     #[common(30ms)]
@@ -23,20 +23,20 @@ pub struct Settings {
     #[common(8ms)]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common(400ms)]
-    pub think: Span,
+    pub think_time: Span,
     #[common(10)]
     pub reads_share: u64,
     #[common(400ms)]
     pub timeout: Span,
     #[common(3s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     /// With the pothole expire_tombstones, how long a device keeps a tombstone.
     #[span(3s, 100ms..=600s)]
-    pub forget_after: Span,
+    pub tombstone_ttl: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -45,32 +45,26 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// Devices exchange the whole document and keep whichever copy was modified last, instead of merging the copies.
-    #[breaks("Newest file wins", NoLostEdits, DeletedStaysDeleted, StrongConvergence, LaterWriteWins)]
+    #[breaks("Newest file wins", NoLostEdits, NoResurrection, Convergent, CausalOverwrites)]
     pub newest_file_wins: bool,
     /// Of two values for a key, devices keep the one with the later wall-clock timestamp, even though their clocks are
     /// skewed.
-    #[breaks("Last write wins by wall clock", LaterWriteWins)]
+    #[breaks("Last write wins by wall clock", CausalOverwrites)]
     pub winner_by_wall_clock: bool,
     /// Items inserted at the same position are ordered by timestamp, newest first, as in RGA. Concurrent runs of
     /// insertions can then interleave.
-    #[breaks("Order insertions newest first", NoInterleaving)]
+    #[breaks("Order insertions newest first", NonInterleaving)]
     pub insert_newest_first: bool,
     /// A device discards a tombstone after a fixed time, even if other devices have not received the deletion.
-    #[breaks("Expire tombstones by age", DeletedStaysDeleted, StrongConvergence)]
-    pub forget_deletes_by_age: bool,
+    #[breaks("Expire tombstones by age", NoResurrection, Convergent)]
+    pub expire_tombstones: bool,
     /// A device sends a change before syncing it to disk, so after a crash it can reuse that change's ID for a
     /// different change.
-    #[breaks(
-        "Send changes before fsync",
-        StrongConvergence,
-        NoLostEdits,
-        DeletedStaysDeleted,
-        LaterWriteWins
-    )]
+    #[breaks("Send changes before fsync", Convergent, NoLostEdits, NoResurrection, CausalOverwrites)]
     pub send_before_durable: bool,
     /// A device applies each change as soon as it arrives, even if the changes that it depends on are missing.
-    #[breaks("Apply changes out of causal order", CausalDelivery, StrongConvergence, DeletedStaysDeleted)]
-    pub apply_at_once: bool,
+    #[breaks("Apply changes out of causal order", Causal, Convergent, NoResurrection)]
+    pub no_causal_delivery: bool,
     /// A device sends each change only once, and lost changes are never requested again.
     #[breaks("No retransmission", EventualDelivery)]
     pub send_once: bool,
@@ -83,7 +77,7 @@ impl Settings {
 
     /// An upper bound on the response time without faults: a round trip, fsyncs and processing.
     fn max_response_time(&self) -> Span {
-        self.latency_max * 2 + self.sync_max * 4 + self.work * 8
+        self.latency_max * 2 + self.sync_max * 4 + self.processing_time * 8
     }
 
     /// Returns true if these settings allow the lab to guarantee liveness. Devices must process messages fast enough for their
@@ -93,14 +87,24 @@ impl Settings {
     }
 
     pub(super) fn progress_relations(&self) -> [Relation; 4] {
-        let burst = self.work * (u64::from(self.nodes) * 16);
+        let burst = self.processing_time * (u64::from(self.nodes) * 16);
         [
-            Relation::at_least("sync_interval", self.beat, "the time to process a burst of messages", burst),
-            Relation::at_least("think_time", self.think, "the time to process a burst of messages", burst),
+            Relation::at_least(
+                "sync_interval",
+                self.sync_interval,
+                "the time to process a burst of messages",
+                burst,
+            ),
+            Relation::at_least(
+                "think_time",
+                self.think_time,
+                "the time to process a burst of messages",
+                burst,
+            ),
             Relation::at_least("timeout", self.timeout, "the time to process a burst of messages", burst),
             Relation::at_least(
                 "client_deadline",
-                self.give_up,
+                self.client_deadline,
                 "timeout plus the longest response time",
                 self.max_response_time() + self.timeout,
             ),
@@ -117,12 +121,16 @@ impl Settings {
     /// than `missing_change_count` changes.
     pub fn max_convergence_time(&self, missing_change_count: u64) -> Span {
         let round_trips = missing_change_count / MAX_CHANGES_PER_BATCH as u64 + 4;
-        self.slowest_fsync() + self.beat * 2 + self.max_response_time() * round_trips + Span::secs(1)
+        self.slowest_fsync() + self.sync_interval * 2 + self.max_response_time() * round_trips + Span::secs(1)
     }
 
     /// Returns an upper bound on the time from when all faults have healed until a user gets a response. It includes the time for
     /// the user to give up on a request that was already pending.
     pub fn max_recovery_time(&self) -> Span {
-        self.slowest_fsync() + self.give_up + self.timeout * 2 + self.max_response_time() * 2 + Span::secs(1)
+        self.slowest_fsync()
+            + self.client_deadline
+            + self.timeout * 2
+            + self.max_response_time() * 2
+            + Span::secs(1)
     }
 }

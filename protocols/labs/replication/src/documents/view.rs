@@ -13,7 +13,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Replic
     match state {
         Some(Actor::Device(device)) => describe_device(device, view),
         Some(Actor::Person(client)) => {
-            client.fill_view(view, |ask| ask.display_label());
+            client.fill_view(view, |ask| ask.label());
             view.headline = "User who edits the document".to_owned();
         }
         None if view.id.is_node() => {
@@ -32,25 +32,25 @@ fn describe_device(device: &Device, view: &mut ActorView) {
         _ => format!("Device with {} that no other device has", pluralize(only, "change")),
     };
     view.subline = format!("List: {}", replica.document.format_contents());
-    view.add_field("list", "list", format_list(&replica.document.visible_list_item_texts()), "takes");
+    view.add_field("list", "list", format_list(&replica.document.visible_list_item_texts()), "applied");
     describe_counter_and_tags(device, view);
-    view.add_field("changes", "changes applied", replica.have.change_count(), "takes");
-    view.add_field("only", "unshared changes", only, "");
+    view.add_field("changes", "changes applied", replica.have.change_count(), "applied");
+    view.add_field("unshared", "unshared changes", only, "");
     let buffered = device.buffered_change_count();
-    view.add_field_if_some("waiting", "buffered changes", (buffered > 0).then_some(buffered), "waits");
+    view.add_field_if_some("waiting", "buffered changes", (buffered > 0).then_some(buffered), "buffered");
     let deleted = replica.document.list.len() - replica.document.visible_list_item_texts().len() as u64;
-    view.add_field_if_some("deleted", "tombstones", (deleted > 0).then_some(deleted), "forgets");
+    view.add_field_if_some("tombstones", "tombstones", (deleted > 0).then_some(deleted), "collected");
 }
 
 fn describe_counter_and_tags(device: &Device, view: &mut ActorView) {
     let document = &device.replica().document;
     let entries = device.device_ids().into_iter().map(|id| document.counter_entry(id));
-    view.add_field("counter", "counter", document.counter_value(), "takes");
-    view.add_field("entries", "counter's entries", format!("[{}]", join_with(entries, ", ")), "takes");
+    view.add_field("counter", "counter", document.counter_value(), "applied");
+    view.add_field("entries", "counter's entries", format!("[{}]", join_with(entries, ", ")), "applied");
 
     let with_ids = |tag: &Arc<str>| format!("{tag} ({})", join_with(document.tag_addition_ids(tag), ", "));
     let tags = join_with(document.tags().map(with_ids), ", ");
-    view.add_field("tags", "tags", if tags.is_empty() { "no tags" } else { &tags }, "takes");
+    view.add_field("tags", "tags", if tags.is_empty() { "no tags" } else { &tags }, "applied");
 }
 
 /// Lays out up to four devices in two columns, each device with its user beside it. More devices go on a circle, because in a

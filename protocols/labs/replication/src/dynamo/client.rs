@@ -150,7 +150,7 @@ impl ClientState {
         settings: &Settings,
     ) -> Vec<Value> {
         let mut input: Vec<Value> = value.cloned().map(Value::Text).into_iter().collect();
-        if settings.conflicts == ConflictResolution::KeepSiblings {
+        if settings.conflicts == ConflictResolution::Siblings {
             let known = self.values_to_overwrite_per_key.entry(Arc::clone(key)).or_default();
             input.extend(known.to_history_values());
             known.record_write(value);
@@ -163,7 +163,7 @@ impl Requests for ClientState {
     type Protocol = DynamoLab;
     type Request = ClientRequest;
 
-    sim::default_pacing!(Timer, Settings, |settings| settings.load != Workload::ManualOnly);
+    sim::default_pacing!(Timer, Settings, |settings| settings.load != Workload::Off);
 
     fn read(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
         parse_request(verb, arguments)
@@ -175,7 +175,7 @@ impl Requests for ClientState {
         let mut draw = context.new_rng();
         let settings = context.settings();
         let (kind, key) = (draw.random_range(0..100), draw.random_range(0..u64::from(settings.keys)));
-        let probes = settings.load == Workload::WriteThenReadBack;
+        let probes = settings.load == Workload::Probe;
         let key = if probes { staleness_probe_key(context.me()) } else { settings.workload_key(key).into() };
         let request = |operation| ClientRequest { key: Arc::clone(&key), what: operation, only: None };
         if !probes && kind < settings.reads_share {
@@ -216,7 +216,13 @@ impl Requests for ClientState {
             context.rule("request", narrate::retries_request(pending.node));
         } else {
             let (key, (reads, value)) = (Arc::clone(&key), request.read_flag_and_value());
-            context.report_fact(Fact::Asked { text, node: pending.node, key, reads, value: value.cloned() });
+            context.report_fact(Fact::RequestSent {
+                text,
+                node: pending.node,
+                key,
+                reads,
+                value: value.cloned(),
+            });
         }
         let (number, ask) = (pending.number, self.build_operation(context.me(), request));
         context.send(pending.node, Message::Request(message::KeyRequest { number, key, ask }));
@@ -235,12 +241,13 @@ impl Requests for ClientState {
             context.report_fact(Fact::Refused { text: pending.request.label().into(), node: from });
             context.describe_response(pending.id, answer.detail());
             // Some nodes may have stored the write, so it has not definitely failed. Retry on another node.
-            return context.set_timer(Timer::ClientRetry, context.settings().patience);
+            return context.set_timer(Timer::Retry, context.settings().replica_timeout);
         }
         let Some(pending) = client.take_request_for_response(number, context) else { return };
         let (text, key) = (pending.request.label().into(), Arc::clone(&pending.request.key));
         let (label, promised) = (answer.label().into(), QuorumGuarantees::from_settings(context.settings()));
-        let answered = |learned| Fact::Answered { text, answer: label, node: from, key, learned, promised };
+        let answered =
+            |learned| Fact::ResponseReceived { text, answer: label, node: from, key, learned, promised };
         match answer {
             ClientResponse::Stored { dot } => {
                 context.report_fact(answered(ResponseVersionInfo::Wrote(dot)));
@@ -249,7 +256,7 @@ impl Requests for ClientState {
             }
             ClientResponse::Found { values, clock } => {
                 context.report_fact(answered(ResponseVersionInfo::Saw(clock.clone(), Arc::clone(&values))));
-                if context.settings().conflicts != ConflictResolution::KeepSiblings {
+                if context.settings().conflicts != ConflictResolution::Siblings {
                     context.annotate(super::checks::freshness::SingleWinner);
                 }
                 client.memory.record_read(&pending.request.key, &values, &clock);
@@ -273,14 +280,14 @@ fn on_write_acked(
     coordinator: ActorId,
     context: &mut Context<'_>,
 ) {
-    if context.settings().load != Workload::WriteThenReadBack || client.next_queued_request().is_some() {
+    if context.settings().load != Workload::Probe || client.next_queued_request().is_some() {
         return client.complete_request(id, OperationOutcome::Ok, None, coordinator, context);
     }
     // A probe skips its think time, and reads its write back after the probe delay.
     context.complete_operation(id, OperationOutcome::Ok, None, Some(coordinator));
-    context.cancel_timer(Timer::ClientRetry);
-    context.cancel_timer(Timer::ClientGiveUp);
-    context.set_timer(Timer::ReadBackOwnWrite, context.settings().lag);
+    context.cancel_timer(Timer::Retry);
+    context.cancel_timer(Timer::GiveUp);
+    context.set_timer(Timer::ProbeRead, context.settings().probe_delay);
 }
 
 /// Returns the request that writes back the union of the siblings that a read returned.
@@ -329,8 +336,8 @@ fn staleness_probe_key(client: ActorId) -> Key {
 fn pick_contact_node(key: &str, context: &mut Context<'_>) -> ActorId {
     let settings = context.settings();
     let mut nodes = node_ids(1, settings.nodes);
-    if settings.load == Workload::WriteThenReadBack {
-        let ring = ring_from_members(&MembershipView::initial(settings.nodes), settings.points);
+    if settings.load == Workload::Probe {
+        let ring = ring_from_members(&MembershipView::initial(settings.nodes), settings.vnodes);
         let owners = ring.replicas_at(key_ring_position(key), settings.n);
         if nodes.len() > owners.len() {
             nodes.retain(|node| !owners.contains(node));

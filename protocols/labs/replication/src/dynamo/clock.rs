@@ -21,7 +21,7 @@ use std::fmt;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, sim::Display)]
 #[display("{who}:{count}")]
 pub struct Dot {
-    /// The actor that assigned the ID. It is the client, or the coordinator under the injected bugs `retries_anew` and `no_dots`.
+    /// The actor that assigned the ID. It is the client, or the coordinator under the injected bugs `non_idempotent_retries` and `no_dots`.
     pub who: ActorId,
     /// The write's sequence number, starting at 1. The actor `who` keeps a separate counter for each key.
     pub count: u64,

@@ -86,7 +86,7 @@ impl Node {
             return;
         }
         let owners = self.replicas_of(&request.key, context);
-        let needs_owner = context.settings().coordinator == CoordinatorSelection::KeyReplica;
+        let needs_owner = context.settings().coordinator == CoordinatorSelection::Replica;
         if !is_forwarded && needs_owner && !owners.contains(&self.id) {
             if let Some(owner) = owners.iter().find(|owner| !self.suspected_peers.contains(owner)) {
                 context.rule("route", narrate::forwards(*owner, &request, &owners));
@@ -111,7 +111,7 @@ impl Node {
         let key = Arc::clone(&request.key);
         let potholes = context.settings().potholes;
         // Pothole: the coordinator assigns the ID, so a write retried elsewhere becomes a different write.
-        let new_write_counter = (potholes.retries_anew || potholes.no_dots)
+        let new_write_counter = (potholes.non_idempotent_retries || potholes.no_dots)
             .then(|| self.durable.issued.get(&key).copied().unwrap_or(0) + 1);
         let dot = new_write_counter.map_or(name, |count| Dot { who: self.id, count });
         // The new version supersedes exactly what its writer had read (§4.4). Every other version is
@@ -125,13 +125,13 @@ impl Node {
         let text: Arc<str> = value.clone().unwrap_or_else(|| TOMBSTONE_TEXT.into());
         let stamp = context.wall_clock();
         let by = (client, request.number);
-        context.report_fact(Fact::Made {
+        context.report_fact(Fact::VersionCreated {
             key: Arc::clone(&key),
             text,
             dot,
             read: read.clone(),
             past: past.clone(),
-            timestamp: (context.settings().conflicts == ConflictResolution::LastWriteWins).then_some(stamp),
+            timestamp: (context.settings().conflicts == ConflictResolution::Cassandra).then_some(stamp),
         });
         context.rule("put", narrate::creates_version(client, request, dot, read, &past, new_write_counter));
         context.concerns(&(client, &key, dot));
@@ -279,7 +279,7 @@ impl Node {
         if !pending.has_replied_to_client && counted.len() >= needed {
             // Blocking read repair is not in the paper. Without it, one read can return a partly replicated
             // write that the next read misses.
-            if context.settings().read_repair == ReadRepair::BeforeResponse {
+            if context.settings().read_repair == ReadRepair::Before {
                 *repairing = true;
                 let (have, wanted) = Self::repaired_vs_required_replica_counts(pending, context);
                 if have < usize::from(wanted) {
@@ -333,7 +333,7 @@ impl Node {
     fn send_read_repairs(&mut self, id: u64, context: &mut Context<'_>) {
         let Some(pending) = self.in_flight_requests.get_mut(&id) else { return };
         let QuorumOperation::Get { found, .. } = &pending.operation else { return };
-        if context.settings().read_repair == ReadRepair::Disabled {
+        if context.settings().read_repair == ReadRepair::Off {
             let mut legs = pending.replica_requests.iter();
             if let Some(leg) = legs.find(|leg| leg.owner_responded && leg.is_stale(found, context)) {
                 context.rule("read-repair", narrate::skips_read_repair(leg.owner, &pending.key));
@@ -374,7 +374,7 @@ impl Node {
         if pending.has_replied_to_client && !writes {
             return self.finish_get_and_read_repair(id, context);
         }
-        context.set_timer(Timer::Patience(id), context.settings().patience);
+        context.set_timer(Timer::ReplicaTimeout(id), context.settings().replica_timeout);
         let counts_fallbacks = context.settings().counts_fallbacks_in_quorum();
         let (mut legs, mut asked) = (pending.replica_requests, SmallVec::<(ActorId, ActorId), 4>::new());
         for index in 0..legs.len() {
@@ -474,14 +474,14 @@ impl Node {
 
     fn track_request(&mut self, id: u64, pending: CoordinatedRequest, context: &mut Context<'_>) {
         self.in_flight_requests.insert(id, pending);
-        context.set_timer(Timer::Patience(id), context.settings().patience);
-        context.set_timer(Timer::Deadline(id), context.settings().deadline);
+        context.set_timer(Timer::ReplicaTimeout(id), context.settings().replica_timeout);
+        context.set_timer(Timer::QuorumTimeout(id), context.settings().quorum_timeout);
     }
 
     fn forget_request(&mut self, id: u64, context: &mut Context<'_>) {
         self.in_flight_requests.remove(&id);
-        context.cancel_timer(Timer::Patience(id));
-        context.cancel_timer(Timer::Deadline(id));
+        context.cancel_timer(Timer::ReplicaTimeout(id));
+        context.cancel_timer(Timer::QuorumTimeout(id));
     }
 
     /// Returns true if `request`, which went to one replica, has a response that counts towards the quorum: one from the replica

@@ -5,7 +5,7 @@ use sim::prelude::*;
 use smallvec::SmallVec;
 
 pub(super) const MEMBER_ROLE: Role = Role::new(RoleCategory::Follower, "member", 0);
-pub(super) const NON_MEMBER_ROLE: Role = Role::new(RoleCategory::Learner, "not a member", 0);
+pub(super) const NON_MEMBER_ROLE: Role = Role::new(RoleCategory::Learner, "non-member", 0);
 
 /// The version information in a successful response: the ID of the client's write, or the vector clock and values of its read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::ToValue)]
@@ -55,11 +55,9 @@ pub enum Fact {
     #[says("{me} is a member of the ring")]
     #[role(MEMBER_ROLE)]
     #[minor]
-    #[named("serves")]
     InRing,
     #[says("{me} is not a member of the ring")]
     #[role(NON_MEMBER_ROLE)]
-    #[named("retired")]
     NotInRing,
     #[says("{me} learns that {} has joined the ring", node_name_or_pronoun(me, *node))]
     #[matters]
@@ -68,7 +66,7 @@ pub enum Fact {
     #[matters]
     Left { node: ActorId },
     /// A node rejected a command.
-    #[says("{me} rejects the command: {}", super::display::names::DISPLAY_NAMES.reword(reason))]
+    #[says("{me} rejects the command: {}", reason)]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("{me} gets no response from {node} and suspects that it has failed")]
@@ -80,7 +78,7 @@ pub enum Fact {
     /// sent, and `past` is the one stored in the version. They differ only under the injected bug `no_dots`.
     #[says("{me} creates version {dot} of key “{key}” ({value}) with {causal_context}", value = version_text_to_phrase(text), causal_context = describe_causal_context(read))]
     #[values(key, text, dot.to_string())]
-    Made {
+    VersionCreated {
         key: Key,
         text: Arc<str>,
         dot: Dot,
@@ -112,7 +110,7 @@ pub enum Fact {
     /// A node removed all trace of a deleted key. `knew` is the vector clock of the entry that it removed.
     #[says("{me} purges the tombstone for key “{key}”")]
     #[matters]
-    Forgot { key: Key, knew: VectorClock },
+    Purged { key: Key, knew: VectorClock },
     #[says("{me} holds {}", pluralize(*count, "hint"))]
     Hints { count: u64 },
     /// A coordinator sent a read repair to a stale replica.
@@ -137,13 +135,13 @@ pub enum Fact {
     Recovered { keys: u64, torn: bool },
     #[says("{me} sends the request “{text}” to {node}")]
     #[values(text, node, key, u64::from(*reads))]
-    Asked { text: Arc<str>, node: ActorId, key: Key, reads: bool, value: Option<Arc<str>> },
+    RequestSent { text: Arc<str>, node: ActorId, key: Key, reads: bool, value: Option<Arc<str>> },
     #[says("{me} resends the request “{text}” to {node}")]
     Retried { text: Arc<str>, node: ActorId },
     #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(answer))]
     #[values(text, answer, node, key, learned)]
     #[matters]
-    Answered {
+    ResponseReceived {
         text: Arc<str>,
         answer: Arc<str>,
         node: ActorId,
@@ -161,10 +159,10 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
     /// A node ignored a command that would change nothing, such as a `join` for an existing member. The text is the reason. It is
     /// not serialised, so the command does not affect the hash of the run's trace.
-    #[named("declined")]
     #[says("{me} ignores the command, because {reason}", reason = it)]
     #[values(it)]
     #[serde(untagged)]
+    #[named("declined")]
     RedundantCommandIgnored(#[serde(skip)] Arc<str>),
 }
 

@@ -58,8 +58,8 @@ pub(super) const PLOTS: &[Plot] = &[Plot {
     lines: &[PlotSeries { name: "hints", quantity: PlottedQuantity::fact_value_per_actor("hints", 0) }],
 }];
 
-const NODE_LEAVE_FAULT: FaultClass = FaultClass::Verb("leave {node}");
-const NODE_JOIN_FAULT: FaultClass = FaultClass::Verb("join {node}");
+const NODE_LEAVE_FAULT: FaultClass = FaultClass::Verb { text: "leave {node}", stream: 0xf352_e7eb_edee_b2e0 };
+const NODE_JOIN_FAULT: FaultClass = FaultClass::Verb { text: "join {node}", stream: 0x271f_0067_52a3_9c24 };
 
 /// Returns the faults that the lab tolerates, which random fault injection chooses from. Clock faults are excluded if timestamps
 /// resolve conflicts. Membership changes are excluded if fresh reads are guaranteed, because quorums from before and after a
@@ -90,28 +90,29 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let mut tolerated = faults.to_vec();
     tolerated.extend([NODE_JOIN_FAULT, NODE_LEAVE_FAULT].into_iter().filter(|order| !faults.contains(order)));
     // Once its tombstone is purged, a read can miss an acknowledged deletion.
-    let keeps_tombstones = settings.grace == Span::ZERO;
+    let keeps_tombstones = settings.gc_grace == Span::ZERO;
     let overlaps = settings.advertises_quorum_overlap() && settings.keeps_concurrent_writes();
     let candidates: [(_, _, &[FaultClass]); _] = [
-        (AckedWriteSurvives, true, &tolerated),
-        (NoResurrectedVersion, settings.guarantees_no_resurrection(), &tolerated),
-        (NoReadOfOverwrittenValue, settings.guarantees_no_resurrection(), &tolerated),
-        (ReplicasConverge, settings.guarantees_convergence() && timely, &tolerated),
-        (FreshReadsDespiteFaults, keeps_tombstones && settings.guarantees_fresh_reads(), &faults),
-        (MonotonicReads, keeps_tombstones && settings.guarantees_monotonic_reads(), &faults),
-        (FaultFreeReadsFresh, keeps_tombstones && overlaps && timely, &[]),
+        (Durability, true, &tolerated),
+        (NoResurrection, settings.guarantees_no_resurrection(), &tolerated),
+        (NoResurrectedReads, settings.guarantees_no_resurrection(), &tolerated),
+        (ReplicaConvergence, settings.guarantees_convergence() && timely, &tolerated),
+        (FreshReads, keeps_tombstones && settings.guarantees_fresh_reads(), &faults),
+        (MonotonicQuorumReads, keeps_tombstones && settings.guarantees_monotonic_reads(), &faults),
+        (FreshReadsWithoutFaults, keeps_tombstones && overlaps && timely, &[]),
     ];
     let claimed = candidates.into_iter().filter(|(_, is_claimed, _)| *is_claimed);
     let mut claims = Vec::from_iter(claimed.map(|(it, _, faults)| GuaranteeClaim::always(it.name(), faults)));
     if timely && progress_relations(settings).iter().all(Relation::holds) {
         let majority = settings.nodes / 2 + 1;
         // Every node outside the majority may be tried in turn and time out.
-        let wasted_time = settings.patience * u64::from(settings.nodes - majority);
+        let wasted_time = settings.replica_timeout * u64::from(settings.nodes - majority);
         let partial_heal = settings.counts_fallbacks_in_quorum()
             && majority >= settings.r.max(settings.w)
-            && settings.deadline >= wasted_time + settings.max_replica_round_trip();
+            && settings.quorum_timeout >= wasted_time + settings.max_replica_round_trip();
         let retries = settings.timeout * (u64::from(settings.nodes) + 1);
-        let within = retries + settings.deadline * 2 + settings.think + settings.max_message_latency() * 10;
+        let within =
+            retries + settings.quorum_timeout * 2 + settings.think_time + settings.max_message_latency() * 10;
         claims.push(GuaranteeClaim::liveness(within, partial_heal, &tolerated));
     }
     claims
@@ -119,11 +120,11 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 
 /// The inequalities between settings that the claim of `guarantee` needs.
 pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
-    if [Invariant::FreshReadsDespiteFaults.name(), Invariant::MonotonicReads.name()].contains(&guarantee) {
+    if [Invariant::FreshReads.name(), Invariant::MonotonicQuorumReads.name()].contains(&guarantee) {
         Vec::from_iter(settings.overlap_relation())
-    } else if guarantee == Invariant::FaultFreeReadsFresh.name() {
+    } else if guarantee == Invariant::FreshReadsWithoutFaults.name() {
         settings.overlap_relation().into_iter().chain(settings.timing_relations()).collect()
-    } else if guarantee == Invariant::ReplicasConverge.name() {
+    } else if guarantee == Invariant::ReplicaConvergence.name() {
         settings.timing_relations().to_vec()
     } else if guarantee == "progress" {
         [settings.timing_relations(), progress_relations(settings)].concat()
@@ -134,8 +135,8 @@ pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
 
 fn progress_relations(settings: &Settings) -> [Relation; 2] {
     [
-        Relation::at_least("timeout", settings.timeout, "replica_timeout", settings.patience),
-        Relation::above("client_deadline", settings.give_up, "timeout", settings.timeout),
+        Relation::at_least("timeout", settings.timeout, "replica_timeout", settings.replica_timeout),
+        Relation::above("client_deadline", settings.client_deadline, "timeout", settings.timeout),
     ]
 }
 
@@ -146,7 +147,7 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::display::names::DISPLAY_NAMES);
+    let mut notes = SettingNotes::new(parameters);
     let effective = Settings::of(parameters);
     let node_count = settings.nodes + settings.spares;
     if settings.n > node_count {
@@ -162,30 +163,40 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
             notes.add_note(&note);
         }
     }
-    if settings.deadline < settings.patience {
+    if settings.quorum_timeout < settings.replica_timeout {
         notes.add_note(
-            "{deadline} is shorter than {patience}, so the run raises quorum_timeout to the value of \
+            "{quorum_timeout} is shorter than {replica_timeout}, so the run raises quorum_timeout to the value of \
              replica_timeout.",
         );
     }
-    let Potholes { weak_quorum, newest_wins, no_repair, no_tombstones, .. } = settings.potholes;
+    let Potholes { weak_quorum, last_write_wins, no_repair, no_tombstones, .. } = settings.potholes;
     let never_repaired = "replicas are never repaired";
     let measured = "message latencies are drawn from LinkedIn's production measurements";
     let only_probes = "clients read back their own writes only with load=probe";
-    let changes_conflicts = newest_wins && effective.conflicts != settings.conflicts;
+    let changes_conflicts = last_write_wins && effective.conflicts != settings.conflicts;
     let changes_read_repair = no_repair && effective.read_repair != settings.read_repair;
     let overruled = [
         (weak_quorum && settings.r != 1, "r", "weak_quorum", "the run uses r=1"),
         (weak_quorum && settings.w != 1, "w", "weak_quorum", "the run uses w=1"),
-        (changes_conflicts, "conflicts", "newest_wins", "the run uses conflicts=cassandra"),
+        (changes_conflicts, "conflicts", "last_write_wins", "the run uses conflicts=cassandra"),
         (changes_read_repair, "read_repair", "no_repair", never_repaired),
-        (no_repair && settings.handoff > Span::ZERO, "handoff", "no_repair", never_repaired),
-        (no_repair && settings.compare > Span::ZERO, "compare", "no_repair", never_repaired),
+        (
+            no_repair && settings.handoff_interval > Span::ZERO,
+            "handoff_interval",
+            "no_repair",
+            never_repaired,
+        ),
+        (
+            no_repair && settings.anti_entropy_interval > Span::ZERO,
+            "anti_entropy_interval",
+            "no_repair",
+            never_repaired,
+        ),
         (effective.keys != settings.keys, "keys", "no_repair", "clients use all 8 keys"),
-        (no_tombstones, "grace", "no_tombstones", "deletions leave no tombstones"),
-        (settings.links == LatencyDistribution::LinkedInSsd, "latency_min", "links", measured),
-        (settings.links == LatencyDistribution::LinkedInSsd, "latency_max", "links", measured),
-        (settings.load != Workload::WriteThenReadBack, "lag", "load", only_probes),
+        (no_tombstones, "gc_grace", "no_tombstones", "deletions leave no tombstones"),
+        (settings.latency_model == LatencyDistribution::LnkdSsd, "latency_min", "latency_model", measured),
+        (settings.latency_model == LatencyDistribution::LnkdSsd, "latency_max", "latency_model", measured),
+        (settings.load != Workload::Probe, "probe_delay", "load", only_probes),
     ];
     for (_, setting_id, overruling_id, behaviour) in overruled.into_iter().filter(|(applies, ..)| *applies) {
         notes.note_if_overridden(setting_id, overruling_id, behaviour);
@@ -198,13 +209,13 @@ mod tests {
     use super::super::version::ConflictResolution;
     use super::*;
 
-    const SURVIVES: &str = Invariant::AckedWriteSurvives.name();
-    const GONE: &str = Invariant::NoResurrectedVersion.name();
-    const UNDONE: &str = Invariant::NoReadOfOverwrittenValue.name();
-    const ALIKE: &str = Invariant::ReplicasConverge.name();
-    const FRESH: &str = Invariant::FreshReadsDespiteFaults.name();
-    const FORWARD: &str = Invariant::MonotonicReads.name();
-    const CALM: &str = Invariant::FaultFreeReadsFresh.name();
+    const SURVIVES: &str = Invariant::Durability.name();
+    const GONE: &str = Invariant::NoResurrection.name();
+    const UNDONE: &str = Invariant::NoResurrectedReads.name();
+    const ALIKE: &str = Invariant::ReplicaConvergence.name();
+    const FRESH: &str = Invariant::FreshReads.name();
+    const FORWARD: &str = Invariant::MonotonicQuorumReads.name();
+    const CALM: &str = Invariant::FreshReadsWithoutFaults.name();
 
     fn claimed(set: &[&str]) -> Vec<&'static str> {
         let mut parameters = Parameters::defaults(Settings::PARAMETERS);
@@ -217,15 +228,15 @@ mod tests {
         let plain = [SURVIVES, GONE, UNDONE, ALIKE, CALM, "progress"];
         assert_eq!(claimed(&[]), plain);
         assert_eq!(claimed(&["r=1"]), [SURVIVES, GONE, UNDONE, ALIKE, "progress"]);
-        assert_eq!(claimed(&["grace=10s", "r=1"]), [SURVIVES, ALIKE, "progress"]);
+        assert_eq!(claimed(&["gc_grace=10s", "r=1"]), [SURVIVES, ALIKE, "progress"]);
         assert!(claimed(&["quorum=strict"]).contains(&FRESH));
         assert_eq!(
-            claimed(&["grace=10s", "quorum=strict", "read_repair=before"]),
+            claimed(&["gc_grace=10s", "quorum=strict", "read_repair=before"]),
             [SURVIVES, ALIKE, "progress"]
         );
         assert!(!claimed(&["quorum=strict"]).contains(&FORWARD));
         assert!(claimed(&["quorum=strict", "read_repair=before"]).contains(&FORWARD));
-        assert!(!claimed(&["compare=0s"]).contains(&ALIKE));
+        assert!(!claimed(&["anti_entropy_interval=0s"]).contains(&ALIKE));
         assert!(!claimed(&["latency_max=5s"]).contains(&"progress"));
         for set in [&[][..], &["quorum=strict"], &["read_repair=before", "quorum=strict"], &["r=3", "w=3"]] {
             assert!(!claimed(set).contains(&"linearizable"), "{set:?}");
@@ -235,16 +246,15 @@ mod tests {
     #[test]
     fn timestamp_resolution_excludes_clock_faults() {
         let mut parameters = Parameters::defaults(Settings::PARAMETERS);
-        for (word, conflicts) in [
-            ("newest", ConflictResolution::ReadNewestSibling),
-            ("cassandra", ConflictResolution::LastWriteWins),
-        ] {
+        for (word, conflicts) in
+            [("newest", ConflictResolution::Newest), ("cassandra", ConflictResolution::Cassandra)]
+        {
             parameters.assign(&format!("conflicts={word}")).unwrap();
             let settings = Settings::of(&parameters);
             assert!(settings.conflicts == conflicts && !settings.keeps_concurrent_writes());
             assert!(!fault_model(&settings).contains(&FaultClass::ClockStep));
         }
-        parameters.assign("newest_wins=on").unwrap();
+        parameters.assign("last_write_wins=on").unwrap();
         assert!(fault_model(&Settings::of(&parameters)).contains(&FaultClass::ClockStep));
     }
 }

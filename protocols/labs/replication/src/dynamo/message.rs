@@ -146,7 +146,7 @@ pub enum Message {
     Store { id: u64, key: Key, entry: Arc<VersionSet>, hint: Option<ActorId>, why: StoreReason },
     #[says("ack")]
     #[detail("the replica has stored the write")]
-    Kept { id: u64 },
+    Ack { id: u64 },
     /// Asks a replica for its versions of a key.
     #[says("read {key}")]
     #[detail("request for the replica's versions of key “{key}”")]
@@ -155,9 +155,9 @@ pub enum Message {
     #[says("{entry}")]
     #[detail("the replica's versions of key “{key}”: {}", format_versions(entry))]
     #[bytes(64 + estimated_wire_bytes(entry))]
-    Fetched { id: u64, key: Key, entry: Arc<VersionSet> },
+    FetchResponse { id: u64, key: Key, entry: Arc<VersionSet> },
     /// The sender's view of the membership (§4.8.1). `answers` marks the response.
-    #[named(if *answers { "gossiped" } else { "gossip" })]
+    #[named(if *answers { "gossip-response" } else { "gossip" })]
     #[says("gossip")]
     #[detail("ring members: {members}")]
     #[asks(!answers)]
@@ -177,7 +177,7 @@ pub enum Message {
     /// Exchanges the data on which two nodes differ during anti-entropy. `parts` are the ring ranges whose Merkle hashes differ,
     /// and `entries` are the sender's keys and versions in them. `answers` marks the reply, which has only the entries that the
     /// other node lacks.
-    #[named(if *answers { "exchanged" } else { "exchange" })]
+    #[named(if *answers { "exchange-response" } else { "exchange" })]
     #[says("{}", match &entries[..] {
         [] => "sync".to_owned(),
         many => format!("sync {}", pluralize(many.len() as u64, "key")),

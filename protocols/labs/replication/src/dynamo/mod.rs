@@ -121,22 +121,17 @@ pub enum Timer {
     /// A node hands off its hints and the keys that it no longer owns, and purges expired tombstones.
     Handoff,
     /// A node starts anti-entropy with the next member.
-    #[named("compare")]
     AntiEntropy,
     /// The replica timeout for the request with this ID. The coordinator stops waiting for the nodes that it asked, and tries the
     /// next nodes in the preference list.
-    Patience(u64),
+    ReplicaTimeout(u64),
     /// The quorum timeout for the request with this ID. The coordinator gives up on the request.
-    Deadline(u64),
-    #[named("think")]
-    ClientNextRequest,
+    QuorumTimeout(u64),
+    Think,
     /// Under the write-then-read-back workload, a client reads the key that it has just written.
-    #[named("lag")]
-    ReadBackOwnWrite,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    ProbeRead,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(
@@ -166,7 +161,7 @@ impl Protocol for DynamoLab {
 
     fn handle(actor: &mut Actor, event: Event, context: &mut Context<'_>) {
         match (actor, event) {
-            (Actor::Client(client), Event::Timer(Timer::ReadBackOwnWrite)) => {
+            (Actor::Client(client), Event::Timer(Timer::ProbeRead)) => {
                 client::read_back_own_write(client, context)
             }
             (actor, event) => actor.handle(event, context),
@@ -207,11 +202,11 @@ mod tests {
             assert_eq!((timer.pack(), Timer::unpack(kind)), (kind, timer));
         }
         for number in [0, 7, u64::from(u32::MAX) << 24] {
-            for (kind, timer) in [(3, Timer::Patience(number)), (4, Timer::Deadline(number))] {
+            for (kind, timer) in [(3, Timer::ReplicaTimeout(number)), (4, Timer::QuorumTimeout(number))] {
                 assert_eq!((timer.pack(), Timer::unpack(timer.pack())), (number << 4 | kind, timer));
             }
         }
         let last = Timer::unpack(8);
-        assert_eq!((last, last.pack(), last.name()), (Timer::ClientGiveUp, 8, "give-up"));
+        assert_eq!((last, last.pack(), last.name()), (Timer::GiveUp, 8, "give-up"));
     }
 }

@@ -78,15 +78,19 @@ impl Node {
         let turn = context.new_rng().random_below(16);
         node.last_message_id = recovery.first_request_number();
         (node.gossip_round, node.anti_entropy_round) = (turn, turn);
-        node.ring = ring_from_members(&node.members, context.settings().points);
+        node.ring = ring_from_members(&node.members, context.settings().vnodes);
         context.assert_or_abort(!recovery.corrupt, || "a record on its disk is corrupt".to_owned());
         if recovery.starts > 0 {
             let keys = node.durable.entries.len() as u64;
             context.report_fact(Fact::Recovered { keys, torn: recovery.torn });
         }
         node.report_own_membership(context);
-        let &Settings { gossip, handoff, compare, .. } = context.settings();
-        let tasks = [(Timer::Gossip, gossip), (Timer::Handoff, handoff), (Timer::AntiEntropy, compare)];
+        let &Settings { gossip_interval, handoff_interval, anti_entropy_interval, .. } = context.settings();
+        let tasks = [
+            (Timer::Gossip, gossip_interval),
+            (Timer::Handoff, handoff_interval),
+            (Timer::AntiEntropy, anti_entropy_interval),
+        ];
         for (timer, interval) in tasks {
             // Stagger the timers so that the nodes do not all send at once.
             let first = Span(context.new_rng().random_below(interval.max(Span::micros(1)).0));
@@ -116,11 +120,11 @@ impl Node {
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
-        context.simulate_processing_time(context.settings().work);
+        context.simulate_processing_time(context.settings().processing_time);
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(Timer::Patience(id)) => self.on_replica_timeout(id, context),
-            Event::Timer(Timer::Deadline(id)) => self.on_quorum_timeout(id, context),
+            Event::Timer(Timer::ReplicaTimeout(id)) => self.on_replica_timeout(id, context),
+            Event::Timer(Timer::QuorumTimeout(id)) => self.on_quorum_timeout(id, context),
             Event::Timer(Timer::Gossip) => self.on_gossip_timer(context),
             Event::Timer(Timer::Handoff) => {
                 let interval = context.settings().handoff_interval();
@@ -155,7 +159,7 @@ impl Node {
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         if matches!(
             message,
-            Message::Kept { .. } | Message::Fetched { .. } | Message::Gossip { answers: true, .. }
+            Message::Ack { .. } | Message::FetchResponse { .. } | Message::Gossip { answers: true, .. }
         ) {
             self.mark_alive(from, context);
         }
@@ -163,9 +167,9 @@ impl Node {
             Message::Request(request) => self.on_request(from, request, false, context),
             Message::Forward { client, request } => self.on_request(client, request, true, context),
             Message::Store { .. } => self.on_store_request(from, &message, context),
-            Message::Kept { id } => self.on_store_ack(from, id, context),
+            Message::Ack { id } => self.on_store_ack(from, id, context),
             Message::Fetch { id, key } => self.on_fetch(from, id, key, context),
-            Message::Fetched { id, entry, .. } => self.on_fetch_reply(from, id, entry, context),
+            Message::FetchResponse { id, entry, .. } => self.on_fetch_reply(from, id, entry, context),
             Message::Gossip { members, answers } => self.on_gossip(from, &members, answers, context),
             Message::Compare { branches } => self.on_merkle_hashes(from, &branches, context),
             Message::Exchange { .. } => self.on_anti_entropy_exchange(from, &message, context),
@@ -272,7 +276,7 @@ impl Node {
 
     /// Gossips with the next peer, round-robin. Suspected peers are included, which is how their recovery is detected.
     fn on_gossip_timer(&mut self, context: &mut Context<'_>) {
-        context.set_timer(Timer::Gossip, context.settings().gossip);
+        context.set_timer(Timer::Gossip, context.settings().gossip_interval);
         if let Some(silent) = self.awaited_gossip_peer.take() {
             self.mark_suspected(silent, context);
         }
@@ -312,7 +316,8 @@ impl Node {
         let Some(node) = arguments.first().and_then(|word| word.parse::<ActorId>().ok()) else { return };
         let (joins, n) = (verb == "join", context.settings().n);
         if !joins && self.members.contains(node) && self.members.member_count() <= n {
-            let reason = format!("{node} cannot leave, each key is to be kept by {n} of {}", self.members);
+            let reason =
+                format!("{node} cannot leave, because the ring would have fewer than N = {n} members");
             return context.report_fact(Fact::Declined { reason: reason.into() });
         }
         let mut members = MembershipView::clone(&self.members);
@@ -343,7 +348,7 @@ impl Node {
         self.start_fsync(context);
         context.rule("gossip", narrate::rebuilds_ring(&members));
         self.members = Arc::new(members);
-        self.ring = ring_from_members(&self.members, context.settings().points);
+        self.ring = ring_from_members(&self.members, context.settings().vnodes);
         for &node in changed {
             let is_member = self.members.contains(node);
             context.report_fact(if is_member { Fact::Joined { node } } else { Fact::Left { node } });

@@ -97,7 +97,7 @@ impl Node {
     /// Purges the keys that have only tombstones older than the grace period. A replica that missed the deletion and returns
     /// later resurrects the value, because the others take it for a write that they missed.
     pub(super) fn purge_tombstones(&mut self, context: &mut Context<'_>) {
-        let (grace, now) = (context.settings().grace, context.wall_clock());
+        let (grace, now) = (context.settings().gc_grace, context.wall_clock());
         if grace == Span::ZERO {
             return;
         }
@@ -112,7 +112,7 @@ impl Node {
         }
         for (hint_owner, key, knew) in old {
             self.remove_entry(hint_owner, &key, context);
-            context.report_fact(Fact::Forgot { key, knew });
+            context.report_fact(Fact::Purged { key, knew });
         }
         self.start_fsync(context);
     }

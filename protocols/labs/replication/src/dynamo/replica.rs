@@ -62,7 +62,7 @@ impl Node {
             context.rule("store", narrate::skips_tombstone(&key, options.hint_owner));
             context.concerns(&key);
             self.remove_entry(options.hint_owner, &key, context);
-            context.report_fact(Fact::Forgot { key, knew });
+            context.report_fact(Fact::Purged { key, knew });
         }
         changed
     }
@@ -88,7 +88,7 @@ impl Node {
         if self.store_if_merge_changes(key, entry, options, context) {
             self.start_fsync(context);
         }
-        self.send_after_sync(from, Message::Kept { id: *message_id }, context);
+        self.send_after_sync(from, Message::Ack { id: *message_id }, context);
     }
 
     /// Responds with the node's versions of `key` once they are durable, so that a reader never sees data that a crash could
@@ -96,7 +96,7 @@ impl Node {
     pub(super) fn on_fetch(&mut self, from: ActorId, id: u64, key: Key, context: &mut Context<'_>) {
         let entry = Arc::new(self.durable.versions_including_hints(&key, context.settings().conflicts));
         context.rule("quorum", narrate::reads(&key, &entry));
-        self.send_after_sync(from, Message::Fetched { id, key, entry }, context);
+        self.send_after_sync(from, Message::FetchResponse { id, key, entry }, context);
     }
 
     /// With `no_tombstones`, records that nothing stops the node from taking `entry`, which may have been deleted, for a new write.

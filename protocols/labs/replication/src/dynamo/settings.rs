@@ -31,7 +31,7 @@ pub struct Settings {
     pub w: u16,
     /// The number of virtual nodes (tokens) that each node has on the ring.
     #[count(4, 1..=32, "tokens")]
-    pub points: u16,
+    pub vnodes: u16,
     /// Which nodes count towards R and W. With “sloppy”, the first N reachable nodes in the preference list count. With
     /// “strict”, only the key's N replicas do.
     #[choice]
@@ -50,26 +50,26 @@ pub struct Settings {
     /// forever.
     #[span(0s, 0s..=864000s)]
     #[live]
-    pub grace: Span,
+    pub gc_grace: Span,
     /// When a read updates stale replicas: “after” responding to the client, “before” responding, or never (“off”).
     #[choice]
     #[live]
     pub read_repair: ReadRepair,
     /// How often a node tries to deliver its hints. 0s disables hinted handoff.
     #[span(300ms, 0s..=600s)]
-    pub handoff: Span,
+    pub handoff_interval: Span,
     /// How often a node compares its Merkle trees with another replica's. 0s disables anti-entropy.
     #[span(300ms, 0s..=600s)]
-    pub compare: Span,
+    pub anti_entropy_interval: Span,
     /// How often a node exchanges its membership list with another node, which also shows whether that node is up.
     #[span(300ms, 1ms..=600s)]
-    pub gossip: Span,
+    pub gossip_interval: Span,
     /// How long a coordinator waits for a replica before suspecting it and trying a fallback node.
     #[span(150ms, 1ms..=60s)]
-    pub patience: Span,
+    pub replica_timeout: Span,
     /// How long a coordinator waits for a quorum before failing the request.
     #[span(450ms, 1ms..=120s)]
-    pub deadline: Span,
+    pub quorum_timeout: Span,
     #[common(10ms)]
     pub latency_min: Span,
     #[common(30ms)]
@@ -77,13 +77,13 @@ pub struct Settings {
     /// The distribution of message latencies. “uniform” ranges from latency_min to latency_max. “lnkd-ssd” uses
     /// LinkedIn's measurements on SSDs (Bailis et al. 2012), with each client next to the node that it contacts.
     #[choice]
-    pub links: LatencyDistribution,
+    pub latency_model: LatencyDistribution,
     #[common(2ms)]
     pub sync_min: Span,
     #[common(8ms)]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     /// The background workload. With “mixed”, clients read, write and delete shared keys. With “probe”, each client
     /// writes its own key and reads it back through another node. With “off”, clients send only the requests that you
     /// enter.
@@ -93,10 +93,10 @@ pub struct Settings {
     #[count(2, 1..=8, "keys")]
     pub keys: u16,
     #[common]
-    pub think: Span,
+    pub think_time: Span,
     /// With load=probe, how long a client waits after a write is acknowledged before reading it back.
     #[span(0s, 0s..=60s)]
-    pub lag: Span,
+    pub probe_delay: Span,
     #[common(50)]
     pub reads_share: u64,
     /// The share of background requests that are deletions.
@@ -109,7 +109,7 @@ pub struct Settings {
     #[span(500ms, 5ms..=60s)]
     pub timeout: Span,
     #[common]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -122,30 +122,24 @@ pub enum QuorumMode {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum CoordinatorSelection {
-    #[named("owner")]
-    KeyReplica,
-    #[named("asked")]
-    ContactedNode,
+    Replica,
+    Contacted,
 }
 
 /// When a read updates the stale replicas that it finds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum ReadRepair {
     /// After responding to the client (§5).
-    #[named("after")]
-    AfterResponse,
+    After,
     /// Before responding: the response waits until a write quorum has the result.
-    #[named("before")]
-    BeforeResponse,
-    #[named("off")]
-    Disabled,
+    Before,
+    Off,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum LatencyDistribution {
     Uniform,
-    #[named("lnkd-ssd")]
-    LinkedInSsd,
+    LnkdSsd,
 }
 
 /// The requests that clients generate on their own, in addition to those that the user enters.
@@ -154,71 +148,63 @@ pub enum Workload {
     /// Clients read, write and delete shared keys.
     Mixed,
     /// Each client writes its own key and reads it back some time after the acknowledgement.
-    #[named("probe")]
-    WriteThenReadBack,
+    Probe,
     /// Clients send only the requests that the user enters.
-    #[named("off")]
-    ManualOnly,
+    Off,
 }
 
 /// The bugs that can be injected.
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The store uses R = W = 1 but still claims that reads see every acknowledged write, which requires R + W > N.
-    #[breaks("Quorums that do not overlap", FreshReadsDespiteFaults, FaultFreeReadsFresh, MonotonicReads)]
+    #[breaks("Quorums that do not overlap", FreshReads, FreshReadsWithoutFaults, MonotonicQuorumReads)]
     pub weak_quorum: bool,
     /// The store claims to use a strict quorum, but counts responses from fallback nodes towards R and W.
-    #[breaks("Sloppy quorum treated as strict", FreshReadsDespiteFaults, MonotonicReads)]
+    #[breaks("Sloppy quorum treated as strict", FreshReads, MonotonicQuorumReads)]
     pub fallbacks_count: bool,
     /// Replicas keep only the write with the highest wall-clock timestamp, as in Cassandra, even if the other write had
     /// seen it. The clocks are trusted to be correct.
     #[breaks(
         "Last write wins by wall clock",
-        AckedWriteSurvives,
-        NoResurrectedVersion,
-        NoReadOfOverwrittenValue,
-        ReplicasConverge,
-        FreshReadsDespiteFaults,
-        FaultFreeReadsFresh,
-        MonotonicReads
+        Durability,
+        NoResurrection,
+        NoResurrectedReads,
+        ReplicaConvergence,
+        FreshReads,
+        FreshReadsWithoutFaults,
+        MonotonicQuorumReads
     )]
-    pub newest_wins: bool,
+    pub last_write_wins: bool,
     /// Stale replicas are never updated, because read repair, hinted handoff and anti-entropy are all disabled.
-    #[breaks("No replica repair", ReplicasConverge, NoReadOfOverwrittenValue)]
+    #[breaks("No replica repair", ReplicaConvergence, NoResurrectedReads)]
     pub no_repair: bool,
     /// A deletion removes the key without leaving a tombstone, so a stale replica can bring the value back.
     #[breaks(
         "Delete without tombstones",
-        NoResurrectedVersion,
-        NoReadOfOverwrittenValue,
-        ReplicasConverge,
-        AckedWriteSurvives,
-        FaultFreeReadsFresh,
-        FreshReadsDespiteFaults,
-        MonotonicReads
+        NoResurrection,
+        NoResurrectedReads,
+        ReplicaConvergence,
+        Durability,
+        FreshReadsWithoutFaults,
+        FreshReads,
+        MonotonicQuorumReads
     )]
     pub no_tombstones: bool,
     /// The vector clock has a single counter per coordinator, so a write appears to have seen all earlier writes
     /// through the same coordinator.
     #[breaks(
         "Version vectors without dots",
-        AckedWriteSurvives,
-        NoResurrectedVersion,
-        NoReadOfOverwrittenValue,
-        ReplicasConverge
+        Durability,
+        NoResurrection,
+        NoResurrectedReads,
+        ReplicaConvergence
     )]
     pub no_dots: bool,
     /// The coordinator assigns each write its version, as in the paper, so a retry becomes a second write.
-    #[breaks("Retries treated as new writes", NoReadOfOverwrittenValue)]
-    pub retries_anew: bool,
+    #[breaks("Retries treated as new writes", NoResurrectedReads)]
+    pub non_idempotent_retries: bool,
     /// Nodes acknowledge and forward writes before syncing them to disk.
-    #[breaks(
-        "Acknowledge before fsync",
-        AckedWriteSurvives,
-        NoResurrectedVersion,
-        FreshReadsDespiteFaults,
-        MonotonicReads
-    )]
+    #[breaks("Acknowledge before fsync", Durability, NoResurrection, FreshReads, MonotonicQuorumReads)]
     pub ack_before_fsync: bool,
 }
 
@@ -239,21 +225,21 @@ impl Settings {
         if potholes.weak_quorum || potholes.fallbacks_count {
             settings.quorum = QuorumMode::Strict;
         }
-        if potholes.newest_wins {
-            settings.conflicts = ConflictResolution::LastWriteWins;
+        if potholes.last_write_wins {
+            settings.conflicts = ConflictResolution::Cassandra;
         }
         if potholes.no_repair {
-            settings.read_repair = ReadRepair::Disabled;
+            settings.read_repair = ReadRepair::Off;
             // Frequent writes repair a key as a side effect, so use enough keys that some stay untouched.
             settings.keys = WORKLOAD_KEYS.len() as u16;
         }
-        settings.deadline = settings.deadline.max(settings.patience);
+        settings.quorum_timeout = settings.quorum_timeout.max(settings.replica_timeout);
         settings
     }
 
     /// Returns the network model: one region, with datagram delivery.
     pub fn network_model(&self) -> Network {
-        if self.links == LatencyDistribution::LinkedInSsd {
+        if self.latency_model == LatencyDistribution::LnkdSsd {
             let beside = LinkProfile::lossless(LatencyModel::Fixed(Span::ZERO));
             return Network::full_mesh(LinkProfile::lossless(linkedin_ssd_latency()), beside);
         }
@@ -285,12 +271,12 @@ impl Settings {
     /// Returns true if a read is guaranteed to reflect every write that an earlier read returned. This requires guaranteed fresh
     /// reads, and read repair before the response.
     pub fn guarantees_monotonic_reads(&self) -> bool {
-        self.guarantees_fresh_reads() && self.read_repair == ReadRepair::BeforeResponse
+        self.guarantees_fresh_reads() && self.read_repair == ReadRepair::Before
     }
 
     /// Returns true if concurrent writes are guaranteed to survive as siblings.
     pub fn keeps_concurrent_writes(&self) -> bool {
-        self.conflicts == ConflictResolution::KeepSiblings || self.potholes.newest_wins
+        self.conflicts == ConflictResolution::Siblings || self.potholes.last_write_wins
     }
 
     /// Returns true if overwritten and deleted values are guaranteed never to come back, even under faults. This is false if
@@ -298,28 +284,31 @@ impl Settings {
     /// last-write-wins, where a write retried through another coordinator gets a newer timestamp and beats the write that
     /// replaced it.
     pub fn guarantees_no_resurrection(&self) -> bool {
-        self.grace == INTERVAL_MEANING_DISABLED
-            && (self.conflicts != ConflictResolution::LastWriteWins || self.potholes.newest_wins)
+        self.gc_grace == INTERVAL_MEANING_DISABLED
+            && (self.conflicts != ConflictResolution::Cassandra || self.potholes.last_write_wins)
     }
 
     /// Returns true if replicas are guaranteed to converge, which requires both anti-entropy and handoff.
     pub fn guarantees_convergence(&self) -> bool {
-        self.compare > INTERVAL_MEANING_DISABLED && self.handoff > INTERVAL_MEANING_DISABLED
+        self.anti_entropy_interval > INTERVAL_MEANING_DISABLED
+            && self.handoff_interval > INTERVAL_MEANING_DISABLED
     }
 
     /// Returns the handoff interval, or `None` if handoff is disabled.
     pub fn handoff_interval(&self) -> Option<Span> {
-        (self.handoff > INTERVAL_MEANING_DISABLED && !self.potholes.no_repair).then_some(self.handoff)
+        (self.handoff_interval > INTERVAL_MEANING_DISABLED && !self.potholes.no_repair)
+            .then_some(self.handoff_interval)
     }
 
     /// Returns the anti-entropy interval, or `None` if anti-entropy is disabled.
     pub fn anti_entropy_interval(&self) -> Option<Span> {
-        (self.compare > INTERVAL_MEANING_DISABLED && !self.potholes.no_repair).then_some(self.compare)
+        (self.anti_entropy_interval > INTERVAL_MEANING_DISABLED && !self.potholes.no_repair)
+            .then_some(self.anti_entropy_interval)
     }
 
     /// Returns the maximum message latency, or a practical bound if the distribution is unbounded.
     pub fn max_message_latency(&self) -> Span {
-        if self.links == LatencyDistribution::LinkedInSsd { Span::millis(10) } else { self.latency_max }
+        if self.latency_model == LatencyDistribution::LnkdSsd { Span::millis(10) } else { self.latency_max }
     }
 
     /// Returns true if the replica timeout and the gossip interval are long enough that a healthy node is never suspected. The
@@ -332,15 +321,15 @@ impl Settings {
         [
             Relation::at_least(
                 "replica_timeout",
-                self.patience,
+                self.replica_timeout,
                 "a replica's longest response time",
                 self.max_replica_round_trip(),
             ),
             Relation::at_least(
                 "gossip_interval",
-                self.gossip,
+                self.gossip_interval,
                 "one exchange of gossip",
-                self.max_message_latency() * 2 + self.work * 20,
+                self.max_message_latency() * 2 + self.processing_time * 20,
             ),
         ]
     }
@@ -348,15 +337,19 @@ impl Settings {
     /// Returns an upper bound on the time that a coordinator waits for a healthy replica's response, including fsyncs and
     /// processing.
     pub fn max_replica_round_trip(&self) -> Span {
-        self.max_message_latency() * 2 + (self.sync_max + self.work) * 6
+        self.max_message_latency() * 2 + (self.sync_max + self.processing_time) * 6
     }
 
     /// An upper bound on the time until every write is on all its owners after all faults have healed. It allows for a full round
     /// of gossip (membership and liveness), then handoff, then anti-entropy between every pair of owners.
     pub fn max_convergence_time(&self) -> Span {
         let known = u64::from(self.nodes + self.spares);
-        let exchange = (self.max_message_latency() + self.sync_max + self.work) * 12;
-        self.gossip * known + self.handoff * 2 + self.compare * known + self.deadline + exchange
+        let exchange = (self.max_message_latency() + self.sync_max + self.processing_time) * 12;
+        self.gossip_interval * known
+            + self.handoff_interval * 2
+            + self.anti_entropy_interval * known
+            + self.quorum_timeout
+            + exchange
     }
 
     /// Returns the background workload's key with this index, wrapping around.
@@ -407,8 +400,8 @@ mod tests {
         assert!(strict.guarantees_fresh_reads() && !strict.counts_fallbacks_in_quorum());
         assert!(!settings(&["quorum=strict", "r=1"]).guarantees_fresh_reads());
         assert!(!settings(&["quorum=strict", "conflicts=newest"]).guarantees_fresh_reads());
-        assert!(settings(&["newest_wins=on"]).keeps_concurrent_writes());
+        assert!(settings(&["last_write_wins=on"]).keeps_concurrent_writes());
         assert!(settings(&["no_repair=on"]).guarantees_convergence());
-        assert!(!settings(&["compare=0s"]).guarantees_convergence());
+        assert!(!settings(&["anti_entropy_interval=0s"]).guarantees_convergence());
     }
 }

@@ -35,7 +35,7 @@ pub type Hints = SortedMap<(ActorId, Key), Arc<VersionSet>>;
 pub struct Durable {
     pub entries: Arc<SortedMap<Key, Arc<VersionSet>>>,
     pub hints: Arc<Hints>,
-    /// For each key, how many write IDs this node has assigned. Nodes assign IDs only under the injected bugs `retries_anew` and
+    /// For each key, how many write IDs this node has assigned. Nodes assign IDs only under the injected bugs `non_idempotent_retries` and
     /// `no_dots`. The count is durable because a reused ID would merge two writes into one.
     pub issued: Arc<SortedMap<Key, u64>>,
     /// The node's view of the membership, or `None` until it first changes.

@@ -15,15 +15,12 @@ use smallvec::SmallVec;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum ConflictResolution {
     /// Concurrent versions are kept as siblings, and a client reconciles them: “business logic specific reconciliation” (§6).
-    #[named("siblings")]
-    KeepSiblings,
+    Siblings,
     /// Concurrent versions are kept, and a reader gets the one with the highest timestamp: “timestamp based reconciliation” (§6).
-    #[named("newest")]
-    ReadNewestSibling,
+    Newest,
     /// Only the highest timestamp is kept, even if the other version's writer had read it. This is Cassandra's last-write-wins
     /// rule.
-    #[named("cassandra")]
-    LastWriteWins,
+    Cassandra,
 }
 
 /// One immutable write to a key.
@@ -92,7 +89,7 @@ impl VersionSet {
 
     /// Returns the distinct values that a reader gets. There can be several only with [`ConflictResolution::KeepSiblings`].
     pub fn visible_values(&self, conflicts: ConflictResolution) -> Vec<Arc<str>> {
-        if conflicts != ConflictResolution::KeepSiblings {
+        if conflicts != ConflictResolution::Siblings {
             return self.newest_version().and_then(|version| version.value.clone()).into_iter().collect();
         }
         let mut values: Vec<Arc<str>> = Vec::new();
@@ -140,7 +137,7 @@ impl VersionSet {
         }
         match conflicts {
             _ if self.versions.len() <= 1 => {}
-            ConflictResolution::LastWriteWins => self.keep_newest(),
+            ConflictResolution::Cassandra => self.keep_newest(),
             _ => self.drop_superseded(),
         }
         !self.dots_with_timestamps().eq(before)
@@ -197,7 +194,7 @@ mod tests {
         let d5 = version(1, 3, &[(1, 1), (1, 2), (2, 1), (3, 1)], Some("D5"), 4);
         let upto = |versions: &[&Version]| {
             let versions: Vec<Version> = versions.iter().map(|&version| version.clone()).collect();
-            merged(&versions, ConflictResolution::KeepSiblings).to_string()
+            merged(&versions, ConflictResolution::Siblings).to_string()
         };
         assert_eq!(upto(&[&d1, &d2]), "D2");
         assert_eq!(upto(&[&d2, &d1]), "D2");
@@ -211,12 +208,12 @@ mod tests {
         let milk = version(1, 1, &[], Some("milk"), 1);
         let tea = version(2, 1, &[], Some("tea"), 1);
         let gone = version(3, 1, &[(1, 1)], None, 2);
-        let one = merged(&[milk.clone(), gone.clone()], ConflictResolution::KeepSiblings);
-        assert!(one.is_deleted() && one.visible_values(ConflictResolution::KeepSiblings).is_empty());
+        let one = merged(&[milk.clone(), gone.clone()], ConflictResolution::Siblings);
+        assert!(one.is_deleted() && one.visible_values(ConflictResolution::Siblings).is_empty());
         assert_eq!(one.to_string(), TOMBSTONE_TEXT);
-        let two = merged(&[milk, gone, tea], ConflictResolution::KeepSiblings);
+        let two = merged(&[milk, gone, tea], ConflictResolution::Siblings);
         assert!(!two.is_deleted());
-        assert_eq!(two.visible_values(ConflictResolution::KeepSiblings), ["tea".into()]);
+        assert_eq!(two.visible_values(ConflictResolution::Siblings), ["tea".into()]);
     }
 
     #[test]
@@ -229,18 +226,14 @@ mod tests {
             let values = merged(&versions, conflicts).visible_values(conflicts);
             values.iter().map(|value| value.to_string()).collect::<Vec<_>>().join(" | ")
         };
-        assert_eq!(read(&[&milk, &tea], ConflictResolution::KeepSiblings), "tea");
-        assert_eq!(
-            read(&[&milk, &tea], ConflictResolution::ReadNewestSibling),
-            "tea",
-            "its writer had read milk"
-        );
-        assert_eq!(read(&[&milk, &tea], ConflictResolution::LastWriteWins), "milk", "its clock was behind");
-        assert_eq!(read(&[&milk, &tea, &salt], ConflictResolution::KeepSiblings), "tea | salt");
-        assert_eq!(read(&[&milk, &tea, &salt], ConflictResolution::ReadNewestSibling), "salt");
+        assert_eq!(read(&[&milk, &tea], ConflictResolution::Siblings), "tea");
+        assert_eq!(read(&[&milk, &tea], ConflictResolution::Newest), "tea", "its writer had read milk");
+        assert_eq!(read(&[&milk, &tea], ConflictResolution::Cassandra), "milk", "its clock was behind");
+        assert_eq!(read(&[&milk, &tea, &salt], ConflictResolution::Siblings), "tea | salt");
+        assert_eq!(read(&[&milk, &tea, &salt], ConflictResolution::Newest), "salt");
         let gone = version(3, 1, &[], None, 300);
         assert_eq!(
-            read(&[&milk, &tea, &gone], ConflictResolution::ReadNewestSibling),
+            read(&[&milk, &tea, &gone], ConflictResolution::Newest),
             "",
             "a deletion may be the newest"
         );
@@ -251,7 +244,7 @@ mod tests {
     fn a_write_executed_twice_is_one_version() {
         let milk = |stamp| version(1, 1, &[], Some("milk"), stamp);
         for order in [[1, 2], [2, 1]] {
-            let entry = merged(&order.map(milk), ConflictResolution::LastWriteWins);
+            let entry = merged(&order.map(milk), ConflictResolution::Cassandra);
             assert_eq!((entry.to_string().as_str(), entry.versions()[0].stamp), ("milk", Time::millis(2)));
         }
     }
@@ -261,8 +254,8 @@ mod tests {
         let one = version(1, 1, &[], Some("milk"), 1);
         let again = version(2, 1, &[], Some("milk"), 1);
         assert_eq!(
-            merged(&[one, again], ConflictResolution::KeepSiblings)
-                .visible_values(ConflictResolution::KeepSiblings)
+            merged(&[one, again], ConflictResolution::Siblings)
+                .visible_values(ConflictResolution::Siblings)
                 .len(),
             1
         );
@@ -294,7 +287,7 @@ mod tests {
             history in histories(),
             order in prop::collection::vec(0usize..8, 0..20),
         ) {
-            for conflicts in [ConflictResolution::KeepSiblings, ConflictResolution::ReadNewestSibling, ConflictResolution::LastWriteWins] {
+            for conflicts in [ConflictResolution::Siblings, ConflictResolution::Newest, ConflictResolution::Cassandra] {
                 let straight = merged(&history, conflicts);
                 let mut shuffled: Vec<Version> =
                     order.iter().map(|at| history[at % history.len()].clone()).collect();
@@ -306,7 +299,7 @@ mod tests {
                 halves.merge(&merged(right, conflicts), conflicts);
                 prop_assert_eq!(&halves, &straight);
                 prop_assert!(!halves.merge(&straight, conflicts), "again changes nothing");
-                if conflicts != ConflictResolution::LastWriteWins {
+                if conflicts != ConflictResolution::Cassandra {
                     let seen = straight.combined_clock();
                     prop_assert!(history.iter().all(|version| seen.contains(version.dot)), "nothing is lost");
                 }

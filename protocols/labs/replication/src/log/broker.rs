@@ -26,7 +26,7 @@ pub enum PartitionRole {
         /// The ID of the pending fetch. Responses to other fetches are stale.
         asked: u64,
         /// True once the follower has handled a response, in this epoch, that tells it to truncate its diverged log. With the
-        /// injected bug `cut_to_leaders_end`, the follower then stops checking for divergence.
+        /// injected bug `truncate_once`, the follower then stops checking for divergence.
         cut: bool,
     },
 }
@@ -87,15 +87,15 @@ impl Broker {
             }
         }
         broker.send_heartbeat(context);
-        context.set_timer(Timer::CheckLagAndTimeouts, context.settings().lag_check_interval());
-        context.set_timer(Timer::CheckpointWatermarks, context.settings().checkpoint);
+        context.set_timer(Timer::LagCheck, context.settings().lag_check_interval());
+        context.set_timer(Timer::Checkpoint, context.settings().checkpoint_interval);
         broker
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => match message {
-                Message::Map(metadata) => self.on_metadata(metadata, context),
+                Message::Metadata(metadata) => self.on_metadata(metadata, context),
                 Message::Request { number, partition, ask } => {
                     self.on_request(ReplyTo { client: from, request_id: number }, partition, ask, context);
                 }
@@ -118,8 +118,8 @@ impl Broker {
             },
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
             Event::Timer(Timer::Fetch(partition)) => self.send_fetch(partition, true, context),
-            Event::Timer(Timer::CheckLagAndTimeouts) => {
-                context.set_timer(Timer::CheckLagAndTimeouts, context.settings().lag_check_interval());
+            Event::Timer(Timer::LagCheck) => {
+                context.set_timer(Timer::LagCheck, context.settings().lag_check_interval());
                 self.shrink_isr(context);
                 self.expire_long_polls(context);
                 if self.is_coordinator() {
@@ -127,7 +127,7 @@ impl Broker {
                     self.abort_expired_transactions(context);
                 }
             }
-            Event::Timer(Timer::CheckpointWatermarks) => self.checkpoint_watermarks(context),
+            Event::Timer(Timer::Checkpoint) => self.checkpoint_watermarks(context),
             Event::Synced(done) => self.on_synced(done, context),
             _ => {}
         }
@@ -136,7 +136,7 @@ impl Broker {
     fn send_heartbeat(&mut self, context: &mut Context<'_>) {
         let message = BrokerHeartbeat { life: self.incarnation, version: self.metadata.version };
         context.send(context.settings().controller_id(), message);
-        context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
+        context.set_timer(Timer::Heartbeat, context.settings().heartbeat_interval);
     }
 
     // --- storage ---
@@ -174,7 +174,7 @@ impl Broker {
             *end = end_offset.min(*end);
         }
         self.write_to_log(partition, DiskRecord::Cut { partition, end: end_offset }, context);
-        context.report_fact(Fact::Cut { partition, end: end_offset, lost });
+        context.report_fact(Fact::Truncated { partition, end: end_offset, lost });
     }
 
     fn on_synced(&mut self, done: SyncId, context: &mut Context<'_>) {
@@ -197,7 +197,7 @@ impl Broker {
 
     /// Saves the high watermarks to disk. This happens only periodically, so they are stale after a restart.
     fn checkpoint_watermarks(&mut self, context: &mut Context<'_>) {
-        context.set_timer(Timer::CheckpointWatermarks, context.settings().checkpoint);
+        context.set_timer(Timer::Checkpoint, context.settings().checkpoint_interval);
         for (partition, replica) in &self.replica_by_partition {
             let write = DiskRecord::Checkpoint { partition: *partition, watermark: replica.watermark };
             self.state_including_unsynced_writes.apply(&write);
@@ -300,7 +300,7 @@ impl Broker {
                 context.report_fact(Fact::Follows { partition, epoch, leader, role });
                 // A follower keeps its log until the leader says where they diverge (KIP-101).
                 // Pothole: it truncates to its own watermark, which lags, and so deletes committed records.
-                if context.settings().potholes.cut_to_watermark {
+                if context.settings().potholes.truncate_to_watermark {
                     if watermark < end {
                         context
                             .rule("truncate", narrate::truncates_blindly(self, partition, watermark, leader));

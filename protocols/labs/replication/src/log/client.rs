@@ -8,7 +8,6 @@
 //! coordinator.
 
 use super::coordinator::COORDINATOR_PARTITION;
-use super::display::names::modernize_legacy_label;
 use super::display::narrate;
 use super::fact::{ACKS_ZERO_RESPONSE, ObservedRecord, SentRecord};
 use super::metadata::preferred_leader;
@@ -106,9 +105,9 @@ impl PartitionRequest {
     pub fn label(&self) -> String {
         match &self.what {
             ClientOperation::Send(value) => format!("send {value}"),
-            ClientOperation::Poll(Some(offset)) => format!("poll {offset}"),
+            ClientOperation::Poll(Some(offset)) => format!("poll offset {offset}"),
             ClientOperation::Poll(None) => "poll".to_owned(),
-            ClientOperation::Transact(values) => format!("transact {}", values.join(" ")),
+            ClientOperation::Transact(values) => format!("send {}", join_as_prose_list(values.iter())),
         }
     }
 
@@ -151,14 +150,14 @@ impl Requests for ClientState {
             ClientOperation::Send(value) => {
                 let sequence = self.non_transactional_sequences.next_sequence(partition, false);
                 let sequence = context.settings().uses_sequence_numbers(acks).then_some(sequence);
-                let ask = BrokerRequest::Send { value: Arc::clone(value), sequence, acks };
+                let ask = BrokerRequest::Produce { value: Arc::clone(value), sequence, acks };
                 let id = context.invoke_operation("send", &key, [Value::Text(value.clone())], ask.label());
                 (id, self.route_new_request(partition, ask, context.settings()))
             }
             ClientOperation::Poll(offset) => {
                 let offset = offset.or(self.positions.get(&partition).copied()).unwrap_or(0);
                 let ask = BrokerRequest::Poll { offset, waits: false };
-                let label = modernize_legacy_label(&ask.label()).into_owned();
+                let label = ask.label();
                 let id = context.invoke_operation("poll", &key, [Value::from(offset)], label);
                 (id, self.route_new_request(partition, ask, context.settings()))
             }
@@ -167,9 +166,9 @@ impl Requests for ClientState {
                 let partitions = (0..).map(|at| request.partition_for_record(at, partition_count));
                 let steps = partitions.zip(values.iter().cloned().map(Value::Text));
                 let steps = steps.map(|(partition, sent)| jepsen_send_micro_op(partition, sent)).collect();
-                let label = modernize_legacy_label(&request.label()).into_owned();
+                let label = request.label();
                 let id = context.invoke_operation("txn", "", [Value::List(steps)], label);
-                let ask = BrokerRequest::BeginTransaction;
+                let ask = BrokerRequest::Begin;
                 let node = self.route_new_request(COORDINATOR_PARTITION, ask, context.settings());
                 let begin_request_id = self.pending_request_id_with_partition.0;
                 self.transaction = Some(OpenTransaction { begin_request_id, acked_offsets: Vec::new() });
@@ -188,11 +187,11 @@ impl Requests for ClientState {
             context.report_fact(Fact::Retried { text, node: pending.node });
         } else {
             let transaction = self.transaction.as_ref().map(|transaction| transaction.begin_request_id);
-            let is_send = matches!(ask, BrokerRequest::Send { .. });
+            let is_send = matches!(ask, BrokerRequest::Produce { .. });
             let sends = is_send.then_some(SentRecord { request_id, transaction });
-            context.report_fact(Fact::Asked { text, node: pending.node, sends });
+            context.report_fact(Fact::RequestSent { text, node: pending.node, sends });
         }
-        if let BrokerRequest::Send { value, sequence, acks } = &ask {
+        if let BrokerRequest::Produce { value, sequence, acks } = &ask {
             context.rule("send", narrate::sends(value, pending.node, *acks, *sequence, is_retry));
             context.concerns(value);
         }
@@ -222,7 +221,7 @@ impl Requests for ClientState {
             // The transaction has ended or is missing a record. The coordinator knows which.
             OutOfOrderSequence if in_transaction => {
                 let epoch = client.memory.transactional_sequences.producer_epoch;
-                let abort = BrokerRequest::End { epoch, commit: false };
+                let abort = BrokerRequest::EndTxn { epoch, commit: false };
                 send_transaction_request(client, COORDINATOR_PARTITION, abort, context);
             }
             NotLeader { .. } | NotEnoughReplicas | OutOfOrderSequence | TransactionPending => {
@@ -261,7 +260,7 @@ fn on_error_response(
         _ => None,
     };
     let elsewhere = memory.retry_target.is_some_and(|retry_target| retry_target != from);
-    context.set_timer(Timer::ClientRetry, if elsewhere { Span::millis(2) } else { context.settings().fetch });
+    context.set_timer(Timer::Retry, if elsewhere { Span::millis(2) } else { context.settings().fetch_wait });
 }
 
 /// Builds the [`ObservedRecord`] for a produce acknowledgement, which says that the record was stored at `offset` of `partition`.
@@ -311,7 +310,7 @@ fn on_send_or_poll_response(
             Vec::new()
         }
     };
-    context.report_fact(Fact::Answered { text, answer: answer_label, node: from, learned });
+    context.report_fact(Fact::ResponseReceived { text, answer: answer_label, node: from, learned });
     client.complete_request(pending.id, outcome, output, from, context);
 }
 
@@ -336,7 +335,12 @@ fn on_transaction_response(
             transaction.acked_offsets.push((partition, offset));
             let learned = Some(acked_record(partition, offset, (context.me(), number)));
             let text = memory.pending_request.as_ref().map(sim::Message::label).unwrap_or_default().into();
-            context.report_fact(Fact::Answered { text, answer: answer.label().into(), node: from, learned });
+            context.report_fact(Fact::ResponseReceived {
+                text,
+                answer: answer.label().into(),
+                node: from,
+                learned,
+            });
         }
         _ => {
             let committed = matches!(answer, BrokerResponse::Ended { committed: true });
@@ -362,9 +366,9 @@ fn on_transaction_response(
         Some(value) => {
             let partition = pending.request.partition_for_record(sent, partitions);
             let sequence = Some(memory.transactional_sequences.next_sequence(partition, true));
-            (partition, BrokerRequest::Send { value: Arc::clone(value), sequence, acks: Acks::All })
+            (partition, BrokerRequest::Produce { value: Arc::clone(value), sequence, acks: Acks::All })
         }
-        None => (COORDINATOR_PARTITION, BrokerRequest::End { epoch, commit: true }),
+        None => (COORDINATOR_PARTITION, BrokerRequest::EndTxn { epoch, commit: true }),
     };
     send_transaction_request(client, partition, ask, context);
 }
@@ -388,12 +392,12 @@ fn jepsen_send_micro_op(partition: u16, sent: Value) -> Value {
 
 /// Completes sends with acks=0 immediately, because they never get a response.
 pub(super) fn complete_acks_zero_sends(client: &mut LogClient, context: &mut Context<'_>) {
-    while let Some(BrokerRequest::Send { acks: Acks::None, .. }) = &client.memory.pending_request
+    while let Some(BrokerRequest::Produce { acks: Acks::None, .. }) = &client.memory.pending_request
         && let Some(pending) = client.outstanding_request().cloned()
     {
         client.memory.pending_request = None;
         let (text, answer) = (pending.request.label().into(), ACKS_ZERO_RESPONSE.into());
-        context.report_fact(Fact::Answered { text, answer, node: pending.node, learned: None });
+        context.report_fact(Fact::ResponseReceived { text, answer, node: pending.node, learned: None });
         client.complete_request(pending.id, OperationOutcome::Ok, None, pending.node, context);
     }
 }

@@ -56,7 +56,7 @@ impl Consumer {
         let mut consumer = Self { last_request_id: recovery.first_request_number(), ..Self::default() };
         context.report_fact(Fact::ConsumerStarted);
         consumer.start_request(COORDINATOR_PARTITION, BrokerRequest::JoinGroup, context);
-        context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
+        context.set_timer(Timer::Heartbeat, context.settings().heartbeat_interval);
         consumer
     }
 
@@ -66,8 +66,10 @@ impl Consumer {
                 self.on_response(from, number, answer, context);
             }
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
-            Event::Timer(Timer::Ask(subject_partition)) => self.retry_request(subject_partition, context),
-            Event::Timer(Timer::Work(partition)) => self.on_record_processed(partition, context),
+            Event::Timer(Timer::ConsumerRetry(subject_partition)) => {
+                self.retry_request(subject_partition, context)
+            }
+            Event::Timer(Timer::Processing(partition)) => self.on_record_processed(partition, context),
             _ => {}
         }
     }
@@ -86,7 +88,7 @@ impl Consumer {
     fn send_pending_request(&self, partition: u16, context: &mut Context<'_>) {
         let Some(pending) = self.pending_requests.get(&partition).cloned() else { return };
         self.send_to_leader(pending.destination_partition, pending.request_id, pending.request, context);
-        context.set_timer(Timer::Ask(partition), context.settings().timeout);
+        context.set_timer(Timer::ConsumerRetry(partition), context.settings().timeout);
     }
 
     fn send_to_leader(&self, partition: u16, number: u64, ask: BrokerRequest, context: &mut Context<'_>) {
@@ -118,7 +120,7 @@ impl Consumer {
     /// Heartbeats have no request ID, so a successful response to any of them resets the count of unanswered ones. If that count
     /// grows too high, the consumer tries another broker.
     fn send_heartbeat(&mut self, context: &mut Context<'_>) {
-        let Span(heartbeat) = context.settings().heartbeat;
+        let Span(heartbeat) = context.settings().heartbeat_interval;
         context.set_timer(Timer::Heartbeat, Span(heartbeat));
         if self.generation == 0 || self.pending_requests.contains_key(&COORDINATOR_PARTITION) {
             return;
@@ -128,7 +130,7 @@ impl Consumer {
             self.missed_heartbeats = 0;
             self.guess_next_leader(COORDINATOR_PARTITION, context);
         }
-        let ask = BrokerRequest::Alive { generation: self.generation };
+        let ask = BrokerRequest::ConsumerHeartbeat { generation: self.generation };
         self.send_to_leader(COORDINATOR_PARTITION, 0, ask, context);
     }
 
@@ -155,12 +157,12 @@ impl Consumer {
             }
             (BrokerResponse::NotLeader { leader }, Some(subject_partition)) => {
                 let Some(open) = self.pending_requests.get_mut(&subject_partition) else { return };
-                let mut wait = context.settings().fetch;
+                let mut wait = context.settings().fetch_wait;
                 if let Some(other) = leader.filter(|leader| *leader != from) {
                     (open.was_redirected, wait) = (true, Span::millis(2));
                     self.known_leader_by_partition.insert(open.destination_partition, other);
                 }
-                context.set_timer(Timer::Ask(subject_partition), wait);
+                context.set_timer(Timer::ConsumerRetry(subject_partition), wait);
             }
             (BrokerResponse::Joined { generation, share }, Some(COORDINATOR_PARTITION)) => {
                 self.on_joined(generation, &share, context)
@@ -169,19 +171,21 @@ impl Consumer {
                 self.clear_pending_request(partition, context);
                 let Some(task) = self.tasks.get_mut(&partition) else { return };
                 task.record = Some((offset, value));
-                if context.settings().potholes.commit_before_work {
+                if context.settings().potholes.commit_before_processing {
                     // Pothole: if the consumer crashes after this commit, its successor skips the record.
                     context.rule("consume", narrate::commits_early(partition, offset));
                     context.concerns(&RecordPosition { partition, offset });
                     self.commit_offset(partition, context);
                 } else {
-                    context.set_timer(Timer::Work(partition), context.settings().handling);
+                    context
+                        .set_timer(Timer::Processing(partition), context.settings().record_processing_time);
                 }
             }
             (BrokerResponse::OffsetCommitted, Some(partition)) => {
                 self.clear_pending_request(partition, context);
-                if context.settings().potholes.commit_before_work {
-                    context.set_timer(Timer::Work(partition), context.settings().handling);
+                if context.settings().potholes.commit_before_processing {
+                    context
+                        .set_timer(Timer::Processing(partition), context.settings().record_processing_time);
                 } else {
                     self.advance_past_record(partition, context);
                 }
@@ -195,7 +199,7 @@ impl Consumer {
 
     fn clear_pending_request(&mut self, subject_partition: u16, context: &mut Context<'_>) {
         self.pending_requests.remove(&subject_partition);
-        context.cancel_timer(Timer::Ask(subject_partition));
+        context.cancel_timer(Timer::ConsumerRetry(subject_partition));
     }
 
     // --- group membership ---
@@ -227,7 +231,7 @@ impl Consumer {
 
     fn release_partition(&mut self, partition: u16, context: &mut Context<'_>) {
         self.clear_pending_request(partition, context);
-        context.cancel_timer(Timer::Work(partition));
+        context.cancel_timer(Timer::Processing(partition));
         if let Some((offset, value)) = self.tasks.remove(&partition).and_then(|task| task.record) {
             context.rule("rejoin", narrate::releases(partition, offset, &value, context));
             context.concerns(&RecordPosition { partition, offset });
@@ -253,14 +257,14 @@ impl Consumer {
         let record = self.tasks.get(&partition).and_then(|task| task.record.as_ref());
         let Some(offset) = record.map(|(at, _)| at + 1) else { return };
         let generation = self.generation;
-        self.start_request(partition, BrokerRequest::Commit { generation, partition, offset }, context);
+        self.start_request(partition, BrokerRequest::OffsetCommit { generation, partition, offset }, context);
     }
 
     fn on_record_processed(&mut self, partition: u16, context: &mut Context<'_>) {
         let Some(task) = self.tasks.get(&partition) else { return };
         let Some((offset, value)) = task.record.clone() else { return };
-        context.report_fact(Fact::Done { value, partition, offset, from: task.next });
-        if context.settings().potholes.commit_before_work {
+        context.report_fact(Fact::Processed { value, partition, offset, from: task.next });
+        if context.settings().potholes.commit_before_processing {
             context.rule("consume", narrate::processed_after_commit(offset));
             context.concerns(&RecordPosition { partition, offset });
             self.advance_past_record(partition, context);

@@ -33,7 +33,7 @@ impl Controller {
         let now = context.monotonic_time();
         let last_heartbeat_times = metadata.brokers.keys().map(|broker| (*broker, now)).collect();
         context.report_fact(Fact::ControllerStarted);
-        context.set_timer(Timer::CheckBrokerSessions, context.settings().heartbeat);
+        context.set_timer(Timer::Session, context.settings().heartbeat_interval);
         let unsynced_writes = UnsyncedWrites::default();
         Self { metadata, unsynced_writes, last_heartbeat_times, last_broadcast_at: Time::ZERO }
     }
@@ -50,8 +50,8 @@ impl Controller {
             Event::Message { from, message: AlterPartition { partition, version, in_sync } } => {
                 self.on_alter_partition(from, partition, version, &in_sync, context);
             }
-            Event::Timer(Timer::CheckBrokerSessions) => {
-                context.set_timer(Timer::CheckBrokerSessions, context.settings().heartbeat);
+            Event::Timer(Timer::Session) => {
+                context.set_timer(Timer::Session, context.settings().heartbeat_interval);
                 self.fence_expired_brokers(context);
             }
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
@@ -109,7 +109,7 @@ impl Controller {
         if incarnation < known.life {
             return context.note_decision(narrate::stale_heartbeat(from));
         }
-        let (now, settle_time) = (context.monotonic_time(), context.settings().heartbeat * 2);
+        let (now, settle_time) = (context.monotonic_time(), context.settings().heartbeat_interval * 2);
         self.last_heartbeat_times.insert(from, now);
         if incarnation > known.life || known.fenced {
             let mut metadata = ClusterMetadata::clone(&self.metadata);
@@ -126,7 +126,7 @@ impl Controller {
     }
 
     fn fence_expired_brokers(&mut self, context: &mut Context<'_>) {
-        let (now, session) = (context.monotonic_time(), context.settings().session);
+        let (now, session) = (context.monotonic_time(), context.settings().session_timeout);
         let mut metadata = ClusterMetadata::clone(&self.metadata);
         let mut expired = Vec::new();
         for (broker, last_heartbeat) in &self.last_heartbeat_times {
@@ -189,6 +189,6 @@ impl Controller {
     }
 
     fn send_metadata(&self, broker: ActorId, context: &mut Context<'_>) {
-        self.unsynced_writes.send_after_sync(broker, Message::Map(Arc::clone(&self.metadata)), context);
+        self.unsynced_writes.send_after_sync(broker, Message::Metadata(Arc::clone(&self.metadata)), context);
     }
 }

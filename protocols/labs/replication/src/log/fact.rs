@@ -1,6 +1,5 @@
 //! Facts that brokers, the controller and clients report. They feed monitors, timeline bands, measures and lesson conditions.
 
-use super::display::names::modernize_legacy_label;
 use sim::prelude::*;
 
 pub(super) const CONTROLLER_ROLE: Role = Role::new(RoleCategory::Learner, "controller", 0);
@@ -35,12 +34,10 @@ pub enum Fact {
     #[says("{me} is the controller, which elects partition leaders")]
     #[role(CONTROLLER_ROLE)]
     #[minor]
-    #[named("decides")]
     ControllerStarted,
     #[says("{me} is a consumer in the consumer group")]
     #[role(CONSUMER_ROLE)]
     #[minor]
-    #[named("consumes")]
     ConsumerStarted,
     #[says("{me} becomes the leader of partition p{partition} in epoch {epoch}, with {} and high watermark {watermark}", pluralize(*end, "record"))]
     #[values(partition, epoch, end, watermark)]
@@ -58,17 +55,17 @@ pub enum Fact {
     #[says("{me} appends {} at offset {offset} of partition p{partition}", describe_record(value, *partition))]
     Appended { value: Arc<str>, offset: u64, partition: u16 },
     #[says("{me} replicates partition p{partition} up to log end offset {end}")]
-    Copied { partition: u16, end: u64 },
+    Replicated { partition: u16, end: u64 },
     #[says("{me} advances its high watermark for partition p{partition} to {offset}")]
     Watermark { partition: u16, offset: u64 },
     #[says("{me} truncates partition p{partition} to offset {end}, discarding {}", pluralize(*lost, "record"))]
     #[matters]
-    Cut { partition: u16, end: u64, lost: u64 },
+    Truncated { partition: u16, end: u64, lost: u64 },
     /// A leader recognised a retried record and did not append it again.
     #[says("{me} recognises {client}'s record {value} as a duplicate of the record at offset {offset}")]
-    Known { client: ActorId, value: Arc<str>, offset: u64 },
+    DuplicateDetected { client: ActorId, value: Arc<str>, offset: u64 },
     #[says("{me} rejects a record, because it has {} and needs {needed}", pluralize(*in_sync, "in-sync replica"))]
-    TooFew { in_sync: u64, needed: u64 },
+    NotEnoughReplicas { in_sync: u64, needed: u64 },
     #[says("{leader} is elected leader of partition p{partition} in epoch {epoch}{}", if *clean { "" } else { ", although it was not in sync (an unclean election)" })]
     #[values(partition, leader, epoch)]
     #[matters]
@@ -85,27 +82,23 @@ pub enum Fact {
     Fenced { node: ActorId },
     #[says("{me} receives a heartbeat from broker {node} and unfences it")]
     Registered { node: ActorId },
-    #[says("{me} sends the request “{}” to {node}", modernize_legacy_label(text))]
+    #[says("{me} sends the request “{}” to {node}", text)]
     #[values(text, node)]
-    Asked {
+    RequestSent {
         text: Arc<str>,
         node: ActorId,
         /// The IDs that identify the record being produced, or `None` if the request does not send a record.
         sends: Option<SentRecord>,
     },
-    #[says("{me} resends the request “{}” to {node}", modernize_legacy_label(text))]
+    #[says("{me} resends the request “{}” to {node}", text)]
     Retried { text: Arc<str>, node: ActorId },
-    #[says(
-        "{node} rejects {me}'s request “{}” with the error “{}”",
-        modernize_legacy_label(text),
-        modernize_legacy_label(answer)
-    )]
+    #[says("{node} rejects {me}'s request “{}” with the error “{}”", text, answer)]
     Refused { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says("{me} {}", describe_response(text, answer, *node, learned.as_ref()))]
     #[values(text, answer, node)]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, learned: Option<ObservedRecord> },
-    #[says("{me} gives up on the request “{}” without learning its outcome", modernize_legacy_label(text))]
+    ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId, learned: Option<ObservedRecord> },
+    #[says("{me} gives up on the request “{}” without learning its outcome", text)]
     #[matters]
     GaveUp { text: Arc<str> },
     /// The coordinator completed a rebalance, which started the consumer group's generation number `generation` with these
@@ -116,7 +109,7 @@ pub enum Fact {
     Generation { generation: u64, members: Arc<SortedSet<ActorId>> },
     #[says("{me} removes consumer {node} from the group, because its session has timed out")]
     #[matters]
-    Silent { node: ActorId },
+    SessionExpired { node: ActorId },
     #[says("{me} records consumer {node}'s commit of offset {offset} for partition p{partition}")]
     Committed { partition: u16, offset: u64, node: ActorId },
     #[says("{me} rejects an offset commit from consumer {node}, because generation {generation} has ended")]
@@ -132,10 +125,10 @@ pub enum Fact {
     /// record began, which may be lower than `offset`.
     #[says("{me} finishes processing {value}, at offset {offset} of partition p{partition}")]
     #[values(value, partition, offset)]
-    Done { value: Arc<str>, partition: u16, offset: u64, from: u64 },
+    Processed { value: Arc<str>, partition: u16, offset: u64, from: u64 },
     /// A producer learned from the coordinator, `node`, whether its transaction committed. `text` and `answer` are the labels of
     /// the operation and the response, and `began` is the ID of the request that began the transaction.
-    #[says("{me} learns from the coordinator, {node}, that its transaction ({}) is {answer}", join_as_prose_list(text.split(' ').skip(1)))]
+    #[says("{me} learns from the coordinator, {node}, that its transaction ({}) is {answer}", text.trim_start_matches("send "))]
     #[values(text, answer, node)]
     #[matters]
     Transacted { text: Arc<str>, answer: Arc<str>, node: ActorId, began: u64, committed: bool },
@@ -166,16 +159,14 @@ fn describe_response(request: &str, answer: &str, node: ActorId, record: Option<
             format!("treats “{request}” as complete without waiting for {node} (acks=0)")
         }
         None => {
-            let (answer, request) = (modernize_legacy_label(answer), modernize_legacy_label(request));
             format!("receives “{answer}” from {node} in response to “{request}”")
         }
     }
 }
 
 /// Converts a consumer's partition assignment from the text of [`super::message::format_assignment`] to a prose list for users.
-/// That text is recorded in the trace, so rewording it directly would change the trace hashes of saved runs.
 fn describe_assignment(assignment: &str) -> String {
-    join_as_prose_list(assignment.split(", ").map(modernize_legacy_label))
+    join_as_prose_list(assignment.split(", "))
 }
 
 /// The response text that is recorded in the trace for a send with `acks=0`, which never gets a real response.

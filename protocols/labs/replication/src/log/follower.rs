@@ -18,12 +18,12 @@ impl Broker {
         }
         // The last record's epoch lets the leader detect divergence, which can take several rounds to repair.
         // Pothole: the logs are compared only once, as they were before KIP-595 added that epoch to Fetch.
-        let compares = !(*cut && context.settings().potholes.cut_to_leaders_end);
+        let compares = !(*cut && context.settings().potholes.truncate_once);
         let (end, last) = (records.end_offset(), compares.then(|| records.last_epoch()));
         let (leader, number, life, watermark) = (*leader, *asked, self.incarnation, replica.watermark);
         let message = Message::Fetch { partition, epoch, number, life, end, last, watermark };
         self.send_after_sync(leader, message, context);
-        context.set_timer(Timer::Fetch(partition), context.settings().fetch);
+        context.set_timer(Timer::Fetch(partition), context.settings().fetch_wait);
     }
 
     pub(super) fn on_fetch_response(&mut self, message: Message, context: &mut Context<'_>) {
@@ -37,7 +37,7 @@ impl Broker {
             let start = self.log_end_offset(partition);
             self.write_to_log(partition, DiskRecord::Append { partition, records }, context);
             self.explain_unsynced_records(partition, start, context);
-            context.report_fact(Fact::Copied { partition, end: self.log_end_offset(partition) });
+            context.report_fact(Fact::Replicated { partition, end: self.log_end_offset(partition) });
         }
         // A follower outside the ISR may not have all the committed records yet.
         let known = watermark.min(self.log_end_offset(partition));
@@ -61,7 +61,7 @@ impl Broker {
         // The logs can match only as far as both have this epoch (KIP-101, KIP-279).
         let own = self.partition_log(partition).end_offset_for_epoch(epoch).1;
         // Pothole: the leader's offset alone decides, so divergent records below it survive.
-        let alone = context.settings().potholes.cut_to_leaders_end;
+        let alone = context.settings().potholes.truncate_once;
         context.rule("truncate", narrate::truncates(self, partition, epoch, end, own, alone));
         (own..end.min(self.log_end_offset(partition)))
             .for_each(|offset| context.concerns(&RecordPosition { partition, offset }));

@@ -84,7 +84,7 @@ impl Broker {
     /// Completes a rebalance by starting the consumer group's next generation, if every live member has rejoined. If the
     /// rebalance has lasted longer than a session timeout, it goes ahead with only the consumers that have joined.
     fn try_complete_rebalance(&mut self, context: &mut Context<'_>) {
-        let (now, session) = (context.monotonic_time(), context.settings().session);
+        let (now, session) = (context.monotonic_time(), context.settings().session_timeout);
         let (state, sessions) = (self.coordinator_state(), &self.volatile_coordinator_state.members);
         let (last_heard, joined) =
             (&sessions.last_heard_time_by_member, &sessions.join_request_id_by_consumer);
@@ -118,12 +118,12 @@ impl Broker {
 
     /// Starts a rebalance if a member's session has expired, so that the others take over its partitions.
     pub(super) fn expire_member_sessions(&mut self, context: &mut Context<'_>) {
-        let (now, session) = (context.monotonic_time(), context.settings().session);
+        let (now, session) = (context.monotonic_time(), context.settings().session_timeout);
         let (state, sessions) = (self.coordinator_state(), &mut self.volatile_coordinator_state.members);
         for member in state.group.members.keys().filter(|_| sessions.rebalance_started_at.is_none()) {
             // A new coordinator gives every member a full session timeout.
             if now.since(*sessions.last_heard_time_by_member.entry(*member).or_insert(now)) > session {
-                context.report_fact(Fact::Silent { node: *member });
+                context.report_fact(Fact::SessionExpired { node: *member });
                 context.rule("rebalance", narrate::starts_rebalance(*member, session));
                 sessions.rebalance_started_at = Some(now);
                 break;

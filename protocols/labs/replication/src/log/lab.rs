@@ -44,9 +44,10 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 /// Returns the faults that the lab tolerates and that random fault injection (chaos) may use. Losing synced data is excluded,
 /// because a broker would remain an in-sync replica without its records.
 fn base_tolerated_faults() -> ToleratedFaults {
-    ToleratedFaults::standard()
-        .with_max_drift_ppb(100_000_000)
-        .with(&[FaultClass::Verb("elect {node}"), FaultClass::Verb("cut @leader for 1s")])
+    ToleratedFaults::standard().with_max_drift_ppb(100_000_000).with(&[
+        FaultClass::Verb { text: "elect {node}", stream: 0x0f50_a56b_51ed_eada },
+        FaultClass::Verb { text: "partition @leader for 1s", stream: 0x25e0_d203_9b8b_e88f },
+    ])
 }
 
 /// Returns the faults under which the safety guarantees must hold. If brokers fsync only at checkpoints, crashes and failing or
@@ -54,7 +55,7 @@ fn base_tolerated_faults() -> ToleratedFaults {
 /// in-sync replica (KIP-966).
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let loses_cache = [FaultClass::Crash, FaultClass::FailingDisk, FaultClass::FullDisk];
-    let relies_on_cache = settings.fsync == FsyncPolicy::AtCheckpoint;
+    let relies_on_cache = settings.fsync == FsyncPolicy::Checkpoint;
     base_tolerated_faults().without(if relies_on_cache { &loses_cache } else { &[] })
 }
 
@@ -73,16 +74,16 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::display::names::DISPLAY_NAMES);
+    let mut notes = SettingNotes::new(parameters);
     if settings.min_insync > settings.brokers {
         notes.add_note(
             "{min_insync} exceeds {brokers}, so records with acks=all, transactions and offset commits are \
              always rejected.",
         );
     }
-    if settings.session <= settings.heartbeat {
+    if settings.session_timeout <= settings.heartbeat_interval {
         notes.add_note(
-            "{session} is not longer than {heartbeat}, so the controller may fence healthy brokers between \
+            "{session_timeout} is not longer than {heartbeat_interval}, so the controller may fence healthy brokers between \
              two heartbeats.",
         );
     }
@@ -105,8 +106,8 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     if effective.transactions != settings.transactions {
         notes.note_if_overridden("transactions", "one_epoch", "clients send only transactions");
     }
-    if effective.think != settings.think {
-        notes.note_if_overridden("think", "one_epoch", "clients use think_time=10ms");
+    if effective.think_time != settings.think_time {
+        notes.note_if_overridden("think_time", "one_epoch", "clients use think_time=10ms");
     }
     notes.into_notes()
 }
@@ -120,12 +121,12 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), &tolerated);
     let mut claims = Vec::new();
     if settings.acks == Acks::All {
-        claims.extend([AckedRecordSurvives, RecordsAppendedOnce].map(always));
-        claims.extend([Linearizable, ReplicatedBeforeAck].map(always));
+        claims.extend([Durability, IdempotentWrites].map(always));
+        claims.extend([Linearizable, MinimumReplication].map(always));
     }
-    claims.extend([CommittedLogsAgree, TransactionsAtomic, NoRecordSkipped].map(always));
-    if settings.potholes.commit_before_work {
-        claims.push(always(RecordProcessedAtMostOnce));
+    claims.extend([LogMatching, TransactionAtomicity, AtLeastOnce].map(always));
+    if settings.potholes.commit_before_processing {
+        claims.push(always(AtMostOnce));
     }
     if in_sync_relation(settings).iter().all(Relation::holds) && settings.can_guarantee_progress() {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, &base_tolerated_faults()));
@@ -169,19 +170,19 @@ mod tests {
             claims.iter().map(|claim| claim.guarantee).collect::<Vec<_>>()
         };
         let all = [
-            "ok survives",
-            "once",
+            "durability",
+            "idempotent-writes",
             "linearizable",
-            "replicated before acknowledged",
-            "logs agree",
-            "whole transactions",
-            "nothing skipped",
+            "minimum-replication",
+            "log-matching",
+            "transaction-atomicity",
+            "at-least-once",
             "progress",
         ];
         assert_eq!(claimed(&[]), all);
         assert_eq!(claimed(&["acks=1"]), all[4..]);
         assert_eq!(claimed(&["acks=0"]), all[4..]);
         assert_eq!(claimed(&["min_insync=4"]), all[..7]);
-        assert_eq!(claimed(&["session=50ms"]), all[..7], "who works is taken for dead");
+        assert_eq!(claimed(&["session_timeout=50ms"]), all[..7], "who works is taken for dead");
     }
 }

@@ -121,7 +121,7 @@ impl Broker {
         request: BrokerRequest,
         context: &mut Context<'_>,
     ) {
-        use BrokerRequest::{BeginTransaction, JoinGroup, Poll};
+        use BrokerRequest::{Begin, JoinGroup, Poll};
         use BrokerResponse::{NoSuch, NotLeader};
         if self.leader_state_mut(partition).is_none() {
             let is_here = self.replica_by_partition.contains_key(&partition);
@@ -132,7 +132,7 @@ impl Broker {
         match request {
             Produce { .. } => self.on_produce(caller, partition, request, context),
             Poll { .. } => self.on_poll(caller, partition, &request, context),
-            BeginTransaction | EndTxn { .. } => self.on_transaction_request(caller, &request, context),
+            Begin | EndTxn { .. } => self.on_transaction_request(caller, &request, context),
             JoinGroup | Heartbeat { .. } | OffsetCommit { .. } => {
                 self.on_group_request(caller, &request, context)
             }
@@ -155,7 +155,7 @@ impl Broker {
         if acks == Acks::All && self.is_below_min_insync(partition, context) {
             let in_sync = self.partition_metadata(partition).map_or(0, |it| it.in_sync.len() as u64);
             let needed = context.settings().min_insync.into();
-            context.report_fact(Fact::TooFew { in_sync, needed });
+            context.report_fact(Fact::NotEnoughReplicas { in_sync, needed });
             context.rule("produce", narrate::too_few_in_sync(&value, in_sync, needed));
             return reply_to_caller(caller, BrokerResponse::NotEnoughReplicas, context);
         }
@@ -174,7 +174,7 @@ impl Broker {
             SequenceCheckResult::Known(offset) => {
                 context.rule("produce", narrate::duplicate_record(&value, offset));
                 context.concerns(&(&value, RecordPosition { partition, offset }));
-                context.report_fact(Fact::Known { client, value, offset });
+                context.report_fact(Fact::DuplicateDetected { client, value, offset });
                 offset
             }
             SequenceCheckResult::OutOfOrder => {
@@ -341,7 +341,7 @@ impl Broker {
 
     /// Proposes removing the followers that have lagged for too long from the ISR, and resends unanswered proposals.
     pub(super) fn shrink_isr(&mut self, context: &mut Context<'_>) {
-        let (now, lag) = (context.monotonic_time(), context.settings().lag);
+        let (now, lag) = (context.monotonic_time(), context.settings().max_replica_lag);
         for number in self.replica_by_partition.keys().copied().collect::<Vec<_>>() {
             let (end, map) = (self.log_end_offset(number), Arc::clone(&self.metadata));
             let Some(it) = map.partitions.get(&number) else { continue };

@@ -1,7 +1,6 @@
 //! Messages between clients and brokers, between followers and leaders, and between brokers and the controller.
 
 use super::coordinator_state::{COORDINATOR_PARTITION, TransactionMarker};
-use super::display::names::modernize_legacy_label;
 use super::fact::join_node_ids;
 use super::{Acks, ClusterMetadata, ProducerSequence, Record};
 use sim::kit::strip_incarnation_bits;
@@ -9,59 +8,54 @@ use sim::prelude::*;
 
 // Kafka's names for these messages, which the brokers and the controller use.
 pub(super) use self::BrokerRequest::{
-    Alive as Heartbeat, Commit as OffsetCommit, End as EndTxn, Mark as WriteTxnMarkers, Send as Produce,
+    ConsumerHeartbeat as Heartbeat, EndTxn, OffsetCommit, Produce, WriteTxnMarkers,
 };
-pub(super) use self::Message::{
-    Differs as DivergingEpoch, Heartbeat as BrokerHeartbeat, Propose as AlterPartition,
-    Records as FetchResponse,
-};
+pub(super) use self::Message::{AlterPartition, BrokerHeartbeat, DivergingEpoch, FetchResponse};
 
 /// A request to a partition's leader. Requests about the consumer group or a transaction's start and end go to the coordinator,
 /// which is the leader of the internal partition 0.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum BrokerRequest {
     #[says("send {value}")]
-    Send { value: Arc<str>, sequence: Option<ProducerSequence>, acks: Acks },
+    Produce { value: Arc<str>, sequence: Option<ProducerSequence>, acks: Acks },
     /// Reads the first record at or after `offset` that consumers may see, skipping transaction markers and aborted records. If
     /// `waits` is set, this is a long poll, which waits for such a record.
-    #[says("poll {offset}")]
+    #[says("poll offset {offset}")]
     #[routine(*waits)]
     Poll { offset: u64, waits: bool },
     /// Asks to join the next generation of the consumer group.
     #[says("JoinGroup")]
-    #[named("join")]
     JoinGroup,
     #[says("Heartbeat")]
     #[routine]
-    Alive { generation: u64 },
+    ConsumerHeartbeat { generation: u64 },
     #[says("commit {offset} (p{partition})")]
-    Commit { generation: u64, partition: u16, offset: u64 },
+    OffsetCommit { generation: u64, partition: u16, offset: u64 },
     #[says("begin")]
-    #[named("begin")]
-    BeginTransaction,
+    Begin,
     #[says("{}", if *commit { "commit" } else { "abort" })]
-    End { epoch: u64, commit: bool },
+    EndTxn { epoch: u64, commit: bool },
     /// The coordinator asks a partition's leader to append a transaction marker.
     #[says("{} marker ({})", if it.committed { "commit" } else { "abort" }, it.producer)]
-    Mark(TransactionMarker),
+    WriteTxnMarkers(TransactionMarker),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum BrokerResponse {
-    #[says("ok, at {offset}")]
+    #[says("ack, offset {offset}")]
     Stored { offset: u64 },
     /// A poll found the record `value` at `offset`. `by` identifies it by its producer and the ID of the request that sent it.
     #[says("{value}")]
     Found { offset: u64, value: Arc<str>, by: (ActorId, u64) },
     /// A poll found no record that consumers may read yet. A record may exist that the leader does not yet know to be committed.
-    #[says("nothing yet")]
+    #[says("no new records")]
     #[named("nothing")]
     NoVisibleRecord,
-    #[says("there is no p{partition}{}", if *partition == COORDINATOR_PARTITION { ": set transactions above 0" } else { "" })]
+    #[says("p{partition} does not exist{}", if *partition == COORDINATOR_PARTITION { "; set transactions above 0" } else { "" })]
     NoSuch { partition: u16 },
-    #[says("{}", leader.map_or_else(|| "no leader".to_owned(), |leader| format!("ask {leader}")))]
+    #[says("{}", leader.map_or_else(|| "no leader".to_owned(), |leader| format!("redirect to {leader}")))]
     NotLeader { leader: Option<ActorId> },
-    #[says("too few in sync")]
+    #[says("too few replicas")]
     #[named("too-few")]
     NotEnoughReplicas,
     #[says("out of order")]
@@ -84,7 +78,7 @@ pub enum BrokerResponse {
     #[says("begun, epoch {epoch}")]
     Begun { epoch: u64 },
     /// The markers of the producer's previous transaction have not yet reached every partition.
-    #[says("not yet")]
+    #[says("retry later")]
     #[named("not-yet")]
     TransactionPending,
     #[says("{}", if *committed { "committed" } else { "aborted" })]
@@ -95,12 +89,12 @@ pub enum BrokerResponse {
 
 impl BrokerRequest {
     /// Returns the text that the cluster diagram shows for this request. `label` names the client's call instead, as in
-    /// `send milk`, and is part of the trace hash.
+    /// `send milk`.
     fn short_label(&self) -> String {
         match self {
-            Self::Send { value, .. } => format!("Produce {value}"),
-            Self::Commit { partition, offset, .. } => format!("OffsetCommit {offset} (p{partition})"),
-            Self::End { .. } => format!("EndTxn {}", self.label()),
+            Self::Produce { value, .. } => format!("Produce {value}"),
+            Self::OffsetCommit { partition, offset, .. } => format!("OffsetCommit {offset} (p{partition})"),
+            Self::EndTxn { .. } => format!("EndTxn {}", self.label()),
             _ => self.label(),
         }
     }
@@ -108,15 +102,17 @@ impl BrokerRequest {
     /// Describes the request in full, for the inspector.
     fn describe(&self, partition: u16) -> String {
         match self {
-            Self::Send { value, .. } => format!("append {value} to partition p{partition}"),
+            Self::Produce { value, .. } => format!("append {value} to partition p{partition}"),
             Self::Poll { offset, .. } => format!("read partition p{partition} from offset {offset}"),
             Self::JoinGroup => "join the consumer group".to_owned(),
-            Self::Alive { generation } => format!("consumer heartbeat in generation {generation}"),
-            Self::Commit { partition: of, offset, .. } => {
+            Self::ConsumerHeartbeat { generation } => {
+                format!("consumer heartbeat in generation {generation}")
+            }
+            Self::OffsetCommit { partition: of, offset, .. } => {
                 format!("commit offset {offset} for partition p{of}")
             }
-            Self::BeginTransaction | Self::End { .. } => format!("{} the transaction", self.label()),
-            Self::Mark(TransactionMarker { committed, producer, .. }) => {
+            Self::Begin | Self::EndTxn { .. } => format!("{} the transaction", self.label()),
+            Self::WriteTxnMarkers(TransactionMarker { committed, producer, .. }) => {
                 let kind = if *committed { "a commit" } else { "an abort" };
                 format!("write {kind} marker for {producer}'s transaction to partition p{partition}")
             }
@@ -125,15 +121,14 @@ impl BrokerRequest {
 }
 
 impl BrokerResponse {
-    /// Returns the text that the cluster diagram shows for this response. It is separate from `label`, which is recorded in the
-    /// trace, so that rewording it does not change the trace hashes of saved runs.
+    /// Returns the text that the cluster diagram shows for this response.
     fn short_label(&self) -> String {
         match self {
             Self::Joined { share, .. } if !share.is_empty() => {
                 let partitions = share.iter().map(|(partition, _)| format!("p{partition}"));
                 format!("assigned {}", join_with(partitions, " "))
             }
-            _ => modernize_legacy_label(&self.label()).into_owned(),
+            _ => self.label(),
         }
     }
 
@@ -144,8 +139,7 @@ impl BrokerResponse {
             Self::Found { offset, value, .. } => format!("offset {offset} holds {value}"),
             Self::NotEnoughReplicas => "too few replicas are in sync".to_owned(),
             Self::Joined { generation, share } => {
-                let assigned =
-                    join_as_prose_list(format_assignment(share).split(", ").map(modernize_legacy_label));
+                let assigned = join_as_prose_list(format_assignment(share).split(", "));
                 format!("the consumer is assigned {assigned} in generation {generation}")
             }
             Self::OffsetCommitted => "the offset is committed".to_owned(),
@@ -206,7 +200,7 @@ pub enum Message {
     )]
     #[routine(records.is_empty() || *partition == COORDINATOR_PARTITION)]
     #[bytes(60 + 40 * records.len() as u32)]
-    Records { partition: u16, epoch: u64, number: u64, records: Arc<[Record]>, watermark: u64 },
+    FetchResponse { partition: u16, epoch: u64, number: u64, records: Arc<[Record]>, watermark: u64 },
     /// The leader's response to fetch `number` when the follower's log has diverged from its own. In the leader's log, the
     /// records of epoch `last` and earlier end at offset `end`. `epoch` is the current leader epoch.
     #[says("truncate to {end}")]
@@ -215,22 +209,22 @@ pub enum Message {
          ends at offset {end}",
         strip_incarnation_bits(*number)
     )]
-    Differs { partition: u16, epoch: u64, number: u64, last: u64, end: u64 },
+    DivergingEpoch { partition: u16, epoch: u64, number: u64, last: u64, end: u64 },
     /// A broker's heartbeat, with its incarnation (`life`) and the version of its metadata.
     #[says("BrokerHeartbeat")]
     #[detail("broker heartbeat (incarnation {life}, metadata version {version})")]
     #[asks]
     #[routine]
-    Heartbeat { life: u32, version: u64 },
+    BrokerHeartbeat { life: u32, version: u64 },
     /// A leader asks the controller to make `in_sync` the partition's in-sync replicas (ISR), giving each member's incarnation
     /// number. `version` is the version of the partition's metadata on which the proposal is based.
     #[says("AlterPartition {}", join_node_ids(in_sync.keys()))]
     #[detail("asks to set the in-sync replicas of partition p{partition} to {}, based on version {version}", sim::kit::join_as_prose_list(in_sync.keys()))]
     #[asks]
-    Propose { partition: u16, version: u64, in_sync: Arc<SortedMap<ActorId, u32>> },
+    AlterPartition { partition: u16, version: u64, in_sync: Arc<SortedMap<ActorId, u32>> },
     #[says("metadata v{}", it.version)]
     #[detail("metadata version {}: {}", it.version, describe_metadata(it))]
-    Map(Arc<ClusterMetadata>),
+    Metadata(Arc<ClusterMetadata>),
 }
 
 fn describe_last_epoch(epoch: Option<u64>) -> String {
@@ -246,8 +240,9 @@ fn summarize_records(records: &[Record]) -> String {
 }
 
 pub(super) fn format_assignment(assignment: &[(u16, u64)]) -> String {
-    let partitions = assignment.iter().map(|(partition, offset)| format!("p{partition} from {offset}"));
-    join_or_fallback(partitions, ", ", "no partition is free")
+    let partitions =
+        assignment.iter().map(|(partition, offset)| format!("p{partition} from offset {offset}"));
+    join_or_fallback(partitions, ", ", "no partitions")
 }
 
 fn describe_metadata(metadata: &ClusterMetadata) -> String {

@@ -117,26 +117,20 @@ pub enum Timer {
     /// A broker sends a heartbeat to the controller, or a consumer sends one to the coordinator.
     Heartbeat,
     /// The controller checks for brokers whose session has expired.
-    #[named("session")]
-    CheckBrokerSessions,
+    Session,
     /// A follower resends its fetch request for this partition.
     Fetch(u16),
     /// A broker checks for lagging followers and, as coordinator, for expired sessions and transactions.
-    #[named("late")]
-    CheckLagAndTimeouts,
+    LagCheck,
     /// A broker saves its high watermarks to disk.
-    #[named("checkpoint")]
-    CheckpointWatermarks,
+    Checkpoint,
     /// A consumer finishes processing a record from this partition.
-    Work(u16),
+    Processing(u16),
     /// A consumer retries its pending request for this partition.
-    Ask(u16),
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    ConsumerRetry(u16),
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(

@@ -22,11 +22,9 @@ pub enum Acks {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum FsyncPolicy {
     /// After every record, before the broker acknowledges it (`flush.messages=1`).
-    #[named("record")]
-    EveryRecord,
+    Record,
     /// Only at each checkpoint. Until then records are in the page cache, which is Kafka's default.
-    #[named("checkpoint")]
-    AtCheckpoint,
+    Checkpoint,
 }
 
 /// The settings of a run.
@@ -47,7 +45,7 @@ pub struct Settings {
     pub consumers: u16,
     /// How long a consumer in the group takes to process one record.
     #[span(30ms, 0s..=1s)]
-    pub handling: Span,
+    pub record_processing_time: Span,
     /// What a producer waits for. With “all”, every in-sync replica must have the record. With “1”, only the leader
     /// must have it. With “0”, the producer does not wait.
     #[choice]
@@ -71,23 +69,23 @@ pub struct Settings {
     pub fsync: FsyncPolicy,
     /// How long a follower can go without catching up before it is dropped from the in-sync replicas.
     #[span(500ms, 10ms..=60s)]
-    pub lag: Span,
+    pub max_replica_lag: Span,
     /// How long a follower waits for new records before sending another fetch request.
     #[span(150ms, 5ms..=60s)]
-    pub fetch: Span,
+    pub fetch_wait: Span,
     /// The maximum number of records in one fetch response.
     #[count(16, 1..=1000, "records")]
     pub batch: u64,
     /// How often brokers send heartbeats to the controller, and consumers to the group coordinator.
     #[span(100ms, 5ms..=60s)]
-    pub heartbeat: Span,
+    pub heartbeat_interval: Span,
     /// How long a broker can go without a heartbeat before it is fenced, and a consumer before it is removed from the
     /// group.
     #[span(500ms, 10ms..=120s)]
-    pub session: Span,
+    pub session_timeout: Span,
     /// How often a broker saves its high watermarks to disk.
     #[span(2s, 10ms..=600s)]
-    pub checkpoint: Span,
+    pub checkpoint_interval: Span,
     #[common(10ms)]
     pub latency_min: Span,
     #[common(30ms)]
@@ -97,11 +95,11 @@ pub struct Settings {
     #[common(8ms)]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common(200ms)]
-    pub think: Span,
+    pub think_time: Span,
     #[common(40)]
     pub reads_share: u64,
     /// The share of background writes that are two-record transactions. All readers in this lab use
@@ -112,7 +110,7 @@ pub struct Settings {
     #[span(400ms, 5ms..=60s)]
     pub timeout: Span,
     #[common]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -124,82 +122,82 @@ pub struct Potholes {
     /// date (Kafka before KIP-101).
     #[breaks(
         "Truncate to the high watermark",
-        AckedRecordSurvives,
-        CommittedLogsAgree,
-        RecordsAppendedOnce,
+        Durability,
+        LogMatching,
+        IdempotentWrites,
         Linearizable,
-        TransactionsAtomic,
-        NoRecordSkipped,
-        ReplicatedBeforeAck
+        TransactionAtomicity,
+        AtLeastOnce,
+        MinimumReplication
     )]
-    pub cut_to_watermark: bool,
+    pub truncate_to_watermark: bool,
     /// A follower rejoins the in-sync replicas as soon as it reaches the leader's high watermark, which is stale after
     /// an election (KAFKA-7128). In this lab, the new leader uses the watermark from its last checkpoint.
     #[breaks(
         "Rejoin the ISR at a stale watermark",
-        AckedRecordSurvives,
-        CommittedLogsAgree,
-        RecordsAppendedOnce,
+        Durability,
+        LogMatching,
+        IdempotentWrites,
         Linearizable,
-        TransactionsAtomic,
-        NoRecordSkipped,
-        ReplicatedBeforeAck
+        TransactionAtomicity,
+        AtLeastOnce,
+        MinimumReplication
     )]
     pub join_at_watermark: bool,
     /// If no in-sync replica is available, the controller elects an out-of-sync broker as leader (Kafka's default
     /// before KIP-106).
     #[breaks(
         "Unclean leader election",
-        AckedRecordSurvives,
-        CommittedLogsAgree,
-        RecordsAppendedOnce,
+        Durability,
+        LogMatching,
+        IdempotentWrites,
         Linearizable,
-        TransactionsAtomic,
-        NoRecordSkipped,
-        ReplicatedBeforeAck
+        TransactionAtomicity,
+        AtLeastOnce,
+        MinimumReplication
     )]
     pub unclean_election: bool,
     /// Brokers behave as with fsync=checkpoint, but the operator still expects acknowledged records to survive power
     /// failures (see KIP-966).
     #[breaks(
         "Acknowledge before fsync",
-        AckedRecordSurvives,
-        CommittedLogsAgree,
-        RecordsAppendedOnce,
+        Durability,
+        LogMatching,
+        IdempotentWrites,
         Linearizable,
-        TransactionsAtomic,
-        NoRecordSkipped,
-        ReplicatedBeforeAck
+        TransactionAtomicity,
+        AtLeastOnce,
+        MinimumReplication
     )]
     pub no_flush: bool,
     /// A follower whose log diverges truncates it only once, to the end of the leader's epoch, without checking that
     /// the remaining records match (Kafka before KIP-279).
     #[breaks(
         "Truncate without rechecking the epoch",
-        CommittedLogsAgree,
-        AckedRecordSurvives,
-        RecordsAppendedOnce,
+        LogMatching,
+        Durability,
+        IdempotentWrites,
         Linearizable,
-        TransactionsAtomic,
-        NoRecordSkipped,
-        ReplicatedBeforeAck
+        TransactionAtomicity,
+        AtLeastOnce,
+        MinimumReplication
     )]
-    pub cut_to_leaders_end: bool,
+    pub truncate_once: bool,
     /// Producers send no sequence numbers, so a leader appends a retried record a second time.
-    #[breaks("Non-idempotent producer", RecordsAppendedOnce, Linearizable)]
-    pub no_sequences: bool,
+    #[breaks("Non-idempotent producer", IdempotentWrites, Linearizable)]
+    pub no_idempotence: bool,
     /// A consumer commits a record's offset as soon as it receives the record, before processing it
     /// (confluentinc/librdkafka#1122).
-    #[breaks("Commit offsets before processing", NoRecordSkipped)]
-    pub commit_before_work: bool,
+    #[breaks("Commit offsets before processing", AtLeastOnce)]
+    pub commit_before_processing: bool,
     /// A producer uses the same epoch for all its transactions, so a delayed commit can end the next transaction and a
     /// record can be assigned to the wrong one (KAFKA-17754).
     #[breaks(
         "One epoch for all transactions",
-        TransactionsAtomic,
-        AckedRecordSurvives,
+        TransactionAtomicity,
+        Durability,
         Linearizable,
-        ReplicatedBeforeAck
+        MinimumReplication
     )]
     pub one_epoch: bool,
 }
@@ -214,7 +212,7 @@ impl Settings {
             settings.batch = 1;
         }
         if settings.potholes.one_epoch {
-            (settings.transactions, settings.think) = (100, settings.think.min(Span::millis(10)));
+            (settings.transactions, settings.think_time) = (100, settings.think_time.min(Span::millis(10)));
         }
         settings
     }
@@ -244,17 +242,17 @@ impl Settings {
 
     /// Returns the interval at which a leader checks for lagging followers.
     pub fn lag_check_interval(&self) -> Span {
-        Span(self.lag.0 / 2)
+        Span(self.max_replica_lag.0 / 2)
     }
 
     /// Returns true if producers use sequence numbers. Kafka's producers do so only with acks=all.
     pub fn uses_sequence_numbers(&self, acks: Acks) -> bool {
-        acks == Acks::All && !self.potholes.no_sequences
+        acks == Acks::All && !self.potholes.no_idempotence
     }
 
     /// Whether a broker syncs each record before it acknowledges it.
     pub fn syncs_each_record(&self) -> bool {
-        self.fsync == FsyncPolicy::EveryRecord && !self.potholes.no_flush
+        self.fsync == FsyncPolicy::Record && !self.potholes.no_flush
     }
 
     /// Returns how many replicas must be in sync for the high watermark to advance: `min_insync` if `strict_min_insync` is on,
@@ -265,7 +263,7 @@ impl Settings {
 
     /// Returns an upper bound on the time for one message to be delivered and handled: network latency, an fsync and processing.
     fn max_message_hop_time(&self) -> Span {
-        self.latency_max + self.sync_max + self.work * 20
+        self.latency_max + self.sync_max + self.processing_time * 20
     }
 
     /// Returns true if the timeouts are long enough for every request to complete once faults have healed. A healthy broker must
@@ -277,31 +275,36 @@ impl Settings {
 
     pub(super) fn progress_relations(&self) -> [Relation; 6] {
         let hop = self.max_message_hop_time();
-        let busy = self.work * (8 * u64::from(self.brokers + self.clients + 1));
+        let busy = self.processing_time * (8 * u64::from(self.brokers + self.clients + 1));
         [
             Relation::at_least(
                 "session_timeout",
-                self.session,
+                self.session_timeout,
                 "two heartbeats plus a round trip",
-                self.heartbeat * 2 + hop * 2,
+                self.heartbeat_interval * 2 + hop * 2,
             ),
             Relation::at_least(
                 "max_replica_lag",
-                self.lag,
+                self.max_replica_lag,
                 "fetch_wait plus two round trips",
-                self.fetch + hop * 4,
+                self.fetch_wait + hop * 4,
             ),
-            Relation::at_least("fetch_wait", self.fetch, "a round trip to a busy broker", hop * 2 + busy),
+            Relation::at_least(
+                "fetch_wait",
+                self.fetch_wait,
+                "a round trip to a busy broker",
+                hop * 2 + busy,
+            ),
             Relation::at_least(
                 "heartbeat_interval",
-                self.heartbeat,
+                self.heartbeat_interval,
                 "a message's delay at a busy broker",
                 hop + busy,
             ),
             Relation::at_least("timeout", self.timeout, "four round trips", hop * 8),
             Relation::at_least(
                 "client_deadline",
-                self.give_up,
+                self.client_deadline,
                 "timeout × (brokers + 1)",
                 self.timeout * (u64::from(self.brokers) + 1),
             ),
@@ -311,9 +314,9 @@ impl Settings {
     /// An upper bound on the time until a client gets a response after all faults have healed. Brokers must register, a leader
     /// must be elected, followers must rejoin the ISR, and the client must find the leader.
     pub fn max_recovery_time(&self) -> Span {
-        let elect = self.session * 2 + self.heartbeat * 4;
-        let rejoin = self.lag * 2 + self.fetch * 6;
+        let elect = self.session_timeout * 2 + self.heartbeat_interval * 4;
+        let rejoin = self.max_replica_lag * 2 + self.fetch_wait * 6;
         let find_leader = self.timeout * (u64::from(self.brokers) + 2);
-        elect + rejoin + find_leader + self.max_message_hop_time() * 20 + self.think * 2 + Span::secs(1)
+        elect + rejoin + find_leader + self.max_message_hop_time() * 20 + self.think_time * 2 + Span::secs(1)
     }
 }

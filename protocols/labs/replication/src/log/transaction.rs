@@ -37,22 +37,22 @@ impl Broker {
         request: &BrokerRequest,
         context: &mut Context<'_>,
     ) {
-        use BrokerRequest::BeginTransaction;
+        use BrokerRequest::Begin;
         let ReplyTo { client: from, request_id: begin_request_id } = caller;
         let state = self.coordinator_state();
         let answer = match (request, state.transactions.get(&from).copied()) {
-            (BeginTransaction, Some(last)) if last.begin_request_id == begin_request_id => match last.end {
+            (Begin, Some(last)) if last.begin_request_id == begin_request_id => match last.end {
                 None => BrokerResponse::Begun { epoch: last.epoch },
                 Some(committed) => BrokerResponse::Ended { committed },
             },
-            (BeginTransaction, Some(last)) if last.begin_request_id > begin_request_id => return,
+            (Begin, Some(last)) if last.begin_request_id > begin_request_id => return,
             // The producer gave up on its previous transaction, so abort it.
-            (BeginTransaction, Some(last)) if last.end.is_none() => {
+            (Begin, Some(last)) if last.end.is_none() => {
                 self.try_append_transaction_outcome(from, last.into_aborted(), false, context);
                 BrokerResponse::TransactionPending
             }
-            (BeginTransaction, Some(last)) if !last.marked => BrokerResponse::TransactionPending,
-            (BeginTransaction, last) => {
+            (Begin, Some(last)) if !last.marked => BrokerResponse::TransactionPending,
+            (Begin, last) => {
                 let epoch = last.map_or(1, |last| last.next_producer_epoch);
                 let begun = Transaction::new(begin_request_id, epoch);
                 if !self.try_append_transaction_state(from, begun, context) {
@@ -187,7 +187,7 @@ impl Broker {
             if since.0 != open.begin_request_id {
                 *since = (open.begin_request_id, now);
             }
-            if now.since(since.1) > context.settings().give_up {
+            if now.since(since.1) > context.settings().client_deadline {
                 self.try_append_transaction_outcome(*producer, open.into_aborted(), false, context);
             }
         }

@@ -99,7 +99,7 @@ impl Requests for ClientState {
                 format!("tries {node} in {region}, because it got no response before its timeout")
             });
         } else {
-            context.report_fact(Fact::Asked { text, node: pending.node });
+            context.report_fact(Fact::RequestSent { text, node: pending.node });
         }
         let asker = RequestOrigin { client: context.me(), number: pending.number, through: None };
         context.send(pending.node, Message::Request { asker, ask: pending.request.ask.clone(), hops: 0 });
@@ -128,7 +128,13 @@ impl Requests for ClientState {
             }
         };
         let (wrote, eu_only_write) = if is_open { (id, no_write) } else { (no_write, id) };
-        context.report_fact(Fact::Answered { text, answer: answer_label, node, wrote, eu_only_write });
+        context.report_fact(Fact::ResponseReceived {
+            text,
+            answer: answer_label,
+            node,
+            wrote,
+            eu_only_write,
+        });
         client.complete_request(pending.id, outcome, output, node, context);
     }
 }

@@ -9,7 +9,7 @@ use sim::prelude::*;
 pub enum DiskRecord {
     Log(RangeId, RangeDiskRecord),
     /// Lists the key of an EU-only row in this node's copy of the row directory, the global metadata that lists each row's
-    /// region. Only the injected bug `keys_in_global_map` writes this.
+    /// region. Only the injected bug `keys_in_global_metadata` writes this.
     Lists(Arc<str>),
 }
 
@@ -61,7 +61,7 @@ impl RangeDurableState {
 pub struct Durable {
     pub logs: SortedMap<RangeId, RangeDurableState>,
     /// The keys of EU-only rows that are listed in this node's copy of the row directory, the global metadata that lists each
-    /// row's region. Only the injected bug `keys_in_global_map` adds any.
+    /// row's region. Only the injected bug `keys_in_global_metadata` adds any.
     pub listed: SortedSet<Arc<str>>,
 }
 

@@ -24,7 +24,7 @@ impl ReplicaRole {
         match self {
             ReplicaRole::Leader => "leader",
             ReplicaRole::Voter => "voter",
-            ReplicaRole::NonVoter => "reader",
+            ReplicaRole::NonVoter => "non-voter",
         }
     }
 
@@ -48,10 +48,10 @@ pub enum Fact {
     #[values(rows.to_string(), post.id(), epoch, last.place, last.config)]
     #[role(post.display_role(*rows, *epoch))]
     #[matters(*post == ReplicaRole::Leader)]
-    Stands { rows: RangeId, post: ReplicaRole, epoch: u64, last: WriteId },
+    RoleAssigned { rows: RangeId, post: ReplicaRole, epoch: u64, last: WriteId },
     #[says("{me} stops hearing from the leader of the {} range and starts an election for epoch {epoch}", rows.display_name())]
     #[values(rows.to_string(), epoch)]
-    Bids { rows: RangeId, epoch: u64 },
+    ElectionStarted { rows: RangeId, epoch: u64 },
     #[says("{me} transfers leadership of the {} range to {node}, an up-to-date voter in the range's home region", rows.display_name())]
     #[values(rows.to_string(), node)]
     #[matters]
@@ -60,10 +60,10 @@ pub enum Fact {
     /// leader itself.
     #[says("{me} {} {key}={text}{}", if from.is_some() { "replicates" } else { "writes" }, from.map_or_else(String::new, |from| format!(" from {from}")))]
     #[values(key, text, from, id.place, id.config, (RangeId::of_key(key) == RangeId::AnyRegion).then_some(id.place))]
-    Takes { id: WriteId, key: Arc<str>, text: Arc<str>, from: Option<ActorId> },
+    Appended { id: WriteId, key: Arc<str>, text: Arc<str>, from: Option<ActorId> },
     #[says("{me}, which leads the {} range in epoch {epoch}, acknowledges {client}'s write", rows.display_name())]
     #[values(client, rows.to_string(), epoch)]
-    Confirms { rows: RangeId, epoch: u64, client: ActorId },
+    Acknowledged { rows: RangeId, epoch: u64, client: ActorId },
     #[says("{}", describe_snapshot(me, *rows, *from, *has, *dropped))]
     #[values(from, rows.to_string(), has, dropped)]
     #[matters]
@@ -77,33 +77,33 @@ pub enum Fact {
     /// most `age_ms` milliseconds stale; `None` means that the replica did not know how stale.
     #[says("{}", describe_follower_read(me, *client, *age_ms))]
     #[values(client, age_ms)]
-    Near { client: ActorId, age_ms: Option<u64> },
+    LocalRead { client: ActorId, age_ms: Option<u64> },
     #[says("{me} rejects {client}'s read, because its replica is too stale and it cannot reach a leader")]
     #[matters]
-    TooOld { client: ActorId },
+    TooStale { client: ActorId },
     #[says("{me} recognises request {number} from {client} as a duplicate")]
-    Recognised { client: ActorId, number: u64 },
+    DuplicateDetected { client: ActorId, number: u64 },
 
     /// A node listed the key of an EU-only row in its copy of the row directory, the global metadata that lists each row's
-    /// region. Only the injected bug `keys_in_global_map` causes this.
+    /// region. Only the injected bug `keys_in_global_metadata` causes this.
     #[says("{me}, in {}, stores the key “{key}” in its copy of the global metadata", Region::of_actor(me).display_name())]
-    Lists { key: Arc<str> },
+    KeyListed { key: Arc<str> },
     #[says("{me} cannot reach {missing}, so it creates a replacement replica of the {} rows on {node}", rows.display_name())]
     #[values(rows.to_string(), node, missing)]
     #[matters]
     Repairs { rows: RangeId, node: ActorId, missing: ActorId },
 
     #[says("{me} sends the request “{text}” to {node}")]
-    Asked { text: Arc<str>, node: ActorId },
+    RequestSent { text: Arc<str>, node: ActorId },
     #[says("{me} resends the request “{text}” to {node}")]
     Retried { text: Arc<str>, node: ActorId },
     /// A client received the response `answer` from `node` to its request `text`. If it acknowledges a write, the write's ID is
     /// in `eu_only_write` for an EU-only row and in `wrote` for any other row, because the two kinds have separate logs with
     /// overlapping IDs. An unused ID is all zeros.
-    #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(&super::names::reword_response_label(answer)))]
+    #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(&answer))]
     #[values(text, answer, node, wrote.place, wrote.config, eu_only_write.place, eu_only_write.config)]
     #[matters]
-    Answered {
+    ResponseReceived {
         text: Arc<str>,
         answer: Arc<str>,
         node: ActorId,

@@ -3,8 +3,8 @@
 use sim::bars;
 use sim::prelude::figures::*;
 
-const SURVIVES_ZONE_FAILURE_LABEL: &str = "survives a zone";
-const SURVIVES_REGION_FAILURE_LABEL: &str = "survives a region";
+const SURVIVES_ZONE_FAILURE_LABEL: &str = "survives a zone failure";
+const SURVIVES_REGION_FAILURE_LABEL: &str = "survives a region failure";
 
 sim::figures! {
     /// The one-way latency is 33 ms between east and west, 30 ms between east and Europe, and 70 ms between
@@ -29,8 +29,8 @@ sim::figures! {
 fn measure_write_latency_point(scenario_index: u32) -> Vec<CurvePoint> {
     let (curve, region) = (scenario_index as usize / 3, scenario_index % 3);
     let trace = Experiment::new(&super::LAB)
-        .set("load=off latency_min=0s latency_max=0s sync_min=0s sync_max=0s work=0s")
-        .set(["copies=zones", "copies=regions"][curve.min(1)])
+        .set("load=off latency_min=0s latency_max=0s sync_min=0s sync_max=0s processing_time=0s")
+        .set(["placement=zones", "placement=regions"][curve.min(1)])
         .command(&format!("1s put c{} list=milk", region + 1))
         .run(Span::millis(1_500));
     let latency = trace.timeline.operations.first().and_then(OperationRecord::latency);

@@ -5,35 +5,35 @@ use super::Fact;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {
     /// Once a new leader has acknowledged a write, no earlier leader acknowledges any more writes.
-    #[always("one leader says ok")]
-    DeposedLeaderNeverAcks,
+    #[always]
+    SingleActiveLeader,
     /// Every later leader has every acknowledged write, unless writes are replicated asynchronously
     /// (placement=standby).
-    #[always("an acknowledged write survives", only_claimed)]
-    AckedWriteSurvives,
+    #[always(only_claimed)]
+    Durability,
     /// No replica, key or backup of an EU-only row is stored outside Europe, although requests may pass through other
     /// regions.
-    #[always("bound rows stay at home")]
+    #[always]
     DataResidency,
     /// A node in another region becomes the leader after the home region fails or is partitioned.
-    #[sometimes("another region takes over")]
-    SometimesCrossRegionFailover,
+    #[sometimes]
+    RegionTakesOver,
     /// Leadership returns to the home region once a voter there has caught up.
-    #[sometimes("somebody at home leads again")]
-    SometimesLeaderFailback,
+    #[sometimes]
+    LeadershipReturnsToHomeRegion,
     /// A leader stops serving requests because its lease has expired.
-    #[sometimes("a leader stops answering", when = Fact::NoLease { .. })]
-    SometimesLeaderLeaseExpiry,
+    #[sometimes(when = Fact::NoLease { .. })]
+    LeaderLeaseExpires,
     /// A node rejects a read because its replica is too stale and it cannot reach a leader.
-    #[sometimes("a read is refused as too old", when = Fact::TooOld { .. })]
-    SometimesStaleReadRejection,
+    #[sometimes(when = Fact::TooStale { .. })]
+    ReadRejectedAsTooStale,
     /// A replica discards writes that never reached the new leader.
-    #[sometimes("a copy throws writes away")]
-    SometimesDivergentWritesDiscarded,
+    #[sometimes]
+    ReplicaDiscardsWrites,
     /// A leader recognises a retried request and does not execute it again.
-    #[sometimes("a repeated request is recognised", when = Fact::Recognised { .. })]
-    SometimesDuplicateRequestDetected,
+    #[sometimes(when = Fact::DuplicateDetected { .. })]
+    DuplicateRequestDetected,
     /// A client gives up on a request without learning its outcome.
-    #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    SometimesClientGivesUp,
+    #[sometimes(when = Fact::GaveUp { .. })]
+    ClientGivesUp,
 }

@@ -48,15 +48,16 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let tolerated = fault_model(settings);
     let always = |guarantee| GuaranteeClaim::always(guarantee, &tolerated);
     let mut claims = Vec::new();
-    if settings.copies != VoterPlacement::AsyncStandby {
+    if settings.placement != VoterPlacement::Standby {
         if settings.allows_follower_reads() {
-            claims.push(GuaranteeClaim { within: Some(settings.max_age), ..always("bounded-staleness") });
+            claims
+                .push(GuaranteeClaim { within: Some(settings.max_staleness), ..always("bounded-staleness") });
         } else {
             claims.extend(["linearizable", "no-lost-write"].map(always));
         }
-        claims.push(always(Invariant::AckedWriteSurvives.name()));
+        claims.push(always(Invariant::Durability.name()));
     }
-    claims.extend([Invariant::DeposedLeaderNeverAcks, Invariant::DataResidency].map(|it| always(it.name())));
+    claims.extend([Invariant::SingleActiveLeader, Invariant::DataResidency].map(|it| always(it.name())));
     if settings.can_guarantee_progress() {
         claims.push(GuaranteeClaim::liveness(settings.max_latency_after_healing(), false, &tolerated));
     }
@@ -92,31 +93,31 @@ pub(super) fn actor_roles(_: &Settings) -> Roster {
 
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let mut notes = SettingNotes::new(parameters, super::names::DISPLAY_NAMES);
-    let Potholes { stale_without_bound, promote_unfenced, .. } = settings.potholes;
+    let mut notes = SettingNotes::new(parameters);
+    let Potholes { unbounded_staleness, promote_unfenced, .. } = settings.potholes;
     let any_age = "the nearest replica answers reads, however stale it is";
-    if stale_without_bound {
-        notes.note_if_overridden("reads", "stale_without_bound", any_age);
+    if unbounded_staleness {
+        notes.note_if_overridden("reads", "unbounded_staleness", any_age);
     }
     if !settings.allows_follower_reads() {
-        notes.note_if_overridden("max_age", "reads", "the leader answers every read");
-        notes.note_if_overridden("close_after", "reads", "the leader answers every read");
+        notes.note_if_overridden("max_staleness", "reads", "the leader answers every read");
+        notes.note_if_overridden("closed_timestamp_lag", "reads", "the leader answers every read");
     }
-    let reads_nearest = settings.reads == ReadPolicy::NearestReplica && !stale_without_bound;
-    if reads_nearest && settings.close_after >= settings.max_age {
+    let reads_nearest = settings.reads == ReadPolicy::Nearest && !unbounded_staleness;
+    if reads_nearest && settings.closed_timestamp_lag >= settings.max_staleness {
         notes.add_note(
-            "{close_after} is not shorter than {max_age}, so followers are never fresh enough and forward \
+            "{closed_timestamp_lag} is not shorter than {max_staleness}, so followers are never fresh enough and forward \
              reads to the leader.",
         );
     }
-    if settings.patience <= settings.beat {
+    if settings.election_timeout <= settings.heartbeat_interval {
         notes.add_note(
-            "{patience} is not longer than {beat}, so the leader's lease expires between two heartbeats.",
+            "{election_timeout} is not longer than {heartbeat_interval}, so the leader's lease expires between two heartbeats.",
         );
     }
-    if promote_unfenced && settings.copies == VoterPlacement::AcrossHomeZones {
+    if promote_unfenced && settings.placement == VoterPlacement::Zones {
         notes.add_note(
-            "{copies} is partly overridden by {promote_unfenced}, so the leader acknowledges writes \
+            "{placement} is partly overridden by {promote_unfenced}, so the leader acknowledges writes \
              without waiting for another zone.",
         );
     }
@@ -134,12 +135,12 @@ mod tests {
             set.split_whitespace().for_each(|set| parameters.assign(set).unwrap());
             claimed_guarantees(&Settings::read(&parameters)).iter().map(|claim| claim.guarantee).collect()
         };
-        let always = [Invariant::DeposedLeaderNeverAcks.name(), Invariant::DataResidency.name(), "progress"];
-        assert_eq!(claimed("copies=standby"), always);
-        let survives = Invariant::AckedWriteSurvives.name();
+        let always = [Invariant::SingleActiveLeader.name(), Invariant::DataResidency.name(), "progress"];
+        assert_eq!(claimed("placement=standby"), always);
+        let survives = Invariant::Durability.name();
         assert_eq!(claimed(""), [&["bounded-staleness", survives][..], &always].concat());
         assert_eq!(
-            claimed("reads=home"),
+            claimed("reads=leader"),
             [&["linearizable", "no-lost-write", survives][..], &always].concat()
         );
     }

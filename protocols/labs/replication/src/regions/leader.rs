@@ -8,7 +8,7 @@ use crate::chain::write_log::{LogEntry, WriteId};
 use PendingClientReply::{ReadResult, WriteAck};
 use sim::prelude::*;
 
-/// The maximum number of [`ClosedTimestampCandidate`]s that a leader creates during one `close_after` period, the time that each
+/// The maximum number of [`ClosedTimestampCandidate`]s that a leader creates during one `closed_timestamp_lag` period, the time that each
 /// waits before it is sent. A higher number lets the closed timestamp advance in smaller steps, which makes follower reads
 /// fresher but uses more memory.
 const MAX_CLOSED_TIMESTAMP_CANDIDATES: u64 = 16;
@@ -39,7 +39,7 @@ enum PendingClientReply {
 }
 
 /// A closed timestamp that the leader has prepared for its followers. It promises that the log up to `commit_position` has every
-/// write acknowledged before the time in `closed_time_by_follower`. The leader starts sending it `close_after` (a setting) after
+/// write acknowledged before the time in `closed_time_by_follower`. The leader starts sending it `closed_timestamp_lag` (a setting) after
 /// `taken_at`.
 #[derive(Clone, Debug, Serialize)]
 struct ClosedTimestampCandidate {
@@ -106,7 +106,7 @@ impl Replica {
     fn should_step_down(&self, context: &Context<'_>) -> bool {
         let (settings, Some(leading)) = (context.settings(), &self.leader_state) else { return false };
         let over = self.lease_expires_at(context).unwrap_or(leading.elected_at + settings.lease_duration());
-        context.monotonic_time() >= over + settings.patience && !settings.potholes.promote_unfenced
+        context.monotonic_time() >= over + settings.election_timeout && !settings.potholes.promote_unfenced
     }
 
     pub(super) fn on_heartbeat_timer_as_leader(&mut self, context: &mut Context<'_>) {
@@ -138,7 +138,7 @@ impl Replica {
                 });
             }
             (Put { .. }, Some((newest, position))) if newest == number => {
-                context.report_fact(Fact::Recognised { client, number });
+                context.report_fact(Fact::DuplicateDetected { client, number });
                 WriteAck { write_position: position }
             }
             (Put { key, value }, _) => {
@@ -163,19 +163,19 @@ impl Replica {
     fn append_write(&mut self, entry: LogEntry, context: &mut Context<'_>) {
         let (id, key, text) = (entry.id, Arc::clone(&entry.key), Arc::clone(&entry.value));
         let is_new = self.log().value_as_of(&key, self.log_end()).is_none();
-        context.report_fact(Fact::Takes { id, key: Arc::clone(&key), text, from: None });
+        context.report_fact(Fact::Appended { id, key: Arc::clone(&key), text, from: None });
         self.apply_and_persist(RangeDiskRecord::Take([entry].into()), context);
         self.replicate_to_followers(false, context);
         let range = self.range.display_name();
         let position = id.place;
         context.rule("write", || format!("sends write {position} to the other replicas of the {range} rows"));
-        if is_new && self.range == RangeId::EuOnly && context.settings().potholes.keys_in_global_map {
+        if is_new && self.range == RangeId::EuOnly && context.settings().potholes.keys_in_global_metadata {
             context.rule("write", || {
                 format!("sends the new key “{key}” to the metadata on every node, although it is EU-only")
             });
             context.concerns(&key);
             for node in (1..=context.node_count()).map(ActorId::node) {
-                self.send_after_sync(node, Message::Lists { key: Arc::clone(&key) }, context);
+                self.send_after_sync(node, Message::Metadata { key: Arc::clone(&key) }, context);
             }
         }
     }
@@ -226,7 +226,7 @@ format!("serves {client}'s read as the leader of epoch {epoch}, although it has 
                     ClientResponse::Found(self.log().value_as_of(&key, committed).cloned())
                 }
                 WriteAck { write_position: place } => {
-                    context.report_fact(Fact::Confirms { rows, epoch, client: origin.client });
+                    context.report_fact(Fact::Acknowledged { rows, epoch, client: origin.client });
                     let is_alone = context.settings().acks_without_replication(rows);
                     let unfenced = context.settings().potholes.promote_unfenced;
                     context.rule("commit", || {
@@ -271,7 +271,7 @@ format!("serves {client}'s read as the leader of epoch {epoch}, although it has 
     /// only a heartbeat, whose response says where its log ends.
     fn send_log_entries_to(&mut self, follower: ActorId, resend_unacked: bool, context: &mut Context<'_>) {
         let (rows, epoch, committed) = (self.range, self.epoch(), self.commit_position);
-        let (sent, lag) = (context.monotonic_time(), context.settings().close_after);
+        let (sent, lag) = (context.monotonic_time(), context.settings().closed_timestamp_lag);
         let last = self.log().last_write_id();
         let Some(leading) = &mut self.leader_state else { return };
         let oldest = leading.closed_timestamp_candidates.front().filter(|it| it.taken_at + lag <= sent);
@@ -293,7 +293,7 @@ format!("serves {client}'s read as the leader of epoch {epoch}, although it has 
 
     fn build_snapshot_message(&self, sent_at: Time) -> Message {
         let (rows, epoch, committed) = (self.range, self.epoch(), self.commit_position);
-        Message::Copy { rows, epoch, history: Arc::new(self.log().clone()), committed, sent: sent_at }
+        Message::Snapshot { rows, epoch, history: Arc::new(self.log().clone()), committed, sent: sent_at }
     }
 
     #[expect(clippy::too_many_arguments, reason = "what the message has")]
@@ -338,10 +338,10 @@ format!("serves {client}'s read as the leader of epoch {epoch}, although it has 
     }
 
     /// Adds a [`ClosedTimestampCandidate`] for the current commit position, and drops obsolete ones. It adds one only if the
-    /// leader may serve requests, and at most [`MAX_CLOSED_TIMESTAMP_CANDIDATES`] per `close_after` period. A candidate is ready
-    /// to send once it is `close_after` old, and only the newest ready one is kept.
+    /// leader may serve requests, and at most [`MAX_CLOSED_TIMESTAMP_CANDIDATES`] per `closed_timestamp_lag` period. A candidate is ready
+    /// to send once it is `closed_timestamp_lag` old, and only the newest ready one is kept.
     fn update_closed_timestamp_candidates(&mut self, context: &mut Context<'_>) {
-        let (now, lag) = (context.monotonic_time(), context.settings().close_after);
+        let (now, lag) = (context.monotonic_time(), context.settings().closed_timestamp_lag);
         let (has_lease, commit_position) = (self.can_serve_requests(context), self.commit_position);
         let Some(leading) = &mut self.leader_state else { return };
         let candidates = &mut leading.closed_timestamp_candidates;
@@ -363,7 +363,7 @@ format!("serves {client}'s read as the leader of epoch {epoch}, although it has 
     /// voter may lack uncommitted writes, because under load some are always in flight.
     fn try_transfer_leadership_to_home_region(&mut self, context: &mut Context<'_>) {
         let (now, settings, needed) = (context.monotonic_time(), context.settings(), self.commit_position);
-        let (election_timeout, voters) = (settings.patience, settings.voter_nodes(self.range));
+        let (election_timeout, voters) = (settings.election_timeout, settings.voter_nodes(self.range));
         let Some(leading) = &self.leader_state else { return };
         if self.is_in_home_region(context.me()) || now < leading.elected_at + election_timeout * 2 {
             return;
@@ -387,7 +387,7 @@ format!("serves {client}'s read as the leader of epoch {epoch}, although it has 
     /// residency. Every European node already has a replica, so no compliant replacement exists.
     fn inject_repair_abroad_bug(&mut self, context: &mut Context<'_>) {
         let (now, settings, me) = (context.monotonic_time(), context.settings(), context.me());
-        let (election_timeout, voters) = (settings.patience, settings.voter_nodes(self.range));
+        let (election_timeout, voters) = (settings.election_timeout, settings.voter_nodes(self.range));
         if self.range != RangeId::EuOnly || !settings.potholes.repair_abroad {
             return;
         }

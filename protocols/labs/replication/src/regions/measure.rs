@@ -11,7 +11,7 @@ sim::measures! {
     /// The number of acknowledged writes that a later leader did not have.
     lost = RangeId::ALL.into_iter().map(|rows| count_lost_writes(trace, rows)).sum::<u64>() as f64;
     /// The longest period in which no write was acknowledged.
-    unanswered in "ms" = trace.observed_outage(end, |it| it.function == "write").map_or(f64::NAN, Span::milliseconds);
+    write_outage in "ms" = trace.observed_outage(end, |it| it.function == "write").map_or(f64::NAN, Span::milliseconds);
     /// The median latency of writes from clients in the east region.
     write_east in "ms" = median_write_latency_ms(trace, end, Region::East);
     /// The median latency of writes from clients in the west region.
@@ -19,11 +19,11 @@ sim::measures! {
     /// The median latency of writes from clients in Europe.
     write_europe in "ms" = median_write_latency_ms(trace, end, Region::Europe);
     /// The median latency of reads.
-    read in "ms" = ResponseStats::from_trace(trace, end, |read| read.is_ok() && read.function == "read").latency_percentile_ms(50);
+    read_latency in "ms" = ResponseStats::from_trace(trace, end, |read| read.is_ok() && read.function == "read").latency_percentile_ms(50);
     /// The average staleness of the replicas that served local reads.
-    age in "ms" = sample_facts!(trace, Fact::Near { age_ms: Some(age), .. } => *age as f64).mean();
+    staleness in "ms" = sample_facts!(trace, Fact::LocalRead { age_ms: Some(age), .. } => *age as f64).mean();
     /// Requests completed per second.
-    answered in "1/s" = ResponseStats::from_successes(trace, end).successes_per_second();
+    throughput in "1/s" = ResponseStats::from_successes(trace, end).successes_per_second();
 }
 
 /// The median latency, in milliseconds, of the successful writes of a region's clients.
@@ -36,13 +36,13 @@ fn median_write_latency_ms(trace: &Trace, end: Time, region: Region) -> f64 {
 fn count_lost_writes(trace: &Trace, range: RangeId) -> u64 {
     let mut detector = LostWriteDetector::default();
     let losses = trace.facts_of_type().map(|(_, node, fact)| match fact {
-        Fact::Stands { rows, post, epoch, last } if *rows == range => {
+        Fact::RoleAssigned { rows, post, epoch, last } if *rows == range => {
             detector.record_role_change(node, *post == ReplicaRole::Leader, *epoch, *last)
         }
-        Fact::Takes { id, key, from: None, .. } if RangeId::of_key(key) == range => {
+        Fact::Appended { id, key, from: None, .. } if RangeId::of_key(key) == range => {
             detector.record_ordered_write(node, *id)
         }
-        Fact::Answered { wrote, eu_only_write, .. } => {
+        Fact::ResponseReceived { wrote, eu_only_write, .. } => {
             let id = if range == RangeId::AnyRegion { wrote } else { eu_only_write };
             u64::from(id.place > 0 && detector.record_ack_detecting_loss(*id))
         }
@@ -55,6 +55,6 @@ sim::plots! {
     /// The number of writes to unrestricted rows on each replica. The gap between two curves is the
     /// replication lag.
     "copies": "Writes on each replica" in "writes" {
-        "" => PlottedQuantity::fact_value_per_actor("takes", 5),
+        "" => PlottedQuantity::fact_value_per_actor("appended", 5),
     }
 }

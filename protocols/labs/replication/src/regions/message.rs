@@ -14,7 +14,7 @@ pub enum ClientResponse {
     #[says("{}", it.as_deref().unwrap_or("nothing"))]
     Found(Option<Arc<str>>),
     /// The replica is too stale to serve the read and knows of no live leader.
-    #[says("too old")]
+    #[says("too stale")]
     #[named("too-old")]
     ReplicaTooStale,
 }
@@ -48,8 +48,8 @@ pub enum Message {
     #[detail("request {} from {}: {} (key “{}”)", asker.number, asker.client, ask.label(), ask.key())]
     #[asks]
     Request { asker: RequestOrigin, ask: ClientOperation, hops: u8 },
-    #[says("{}", super::names::reword_response_label(&answer.label()))]
-    #[detail("{node}'s response to request {} from {}: {}", asker.number, asker.client, super::names::reword_response_label(&answer.label()))]
+    #[says("{}", answer.label())]
+    #[detail("{node}'s response to request {} from {}: {}", asker.number, asker.client, answer.label())]
     Reply { asker: RequestOrigin, answer: ClientResponse, node: ActorId },
 
     /// A leader sends a follower the log entries `updates` of the range `rows`, which follow the entry `after`. With no entries,
@@ -74,12 +74,12 @@ pub enum Message {
     #[detail("a full copy of the {} rows, up to log position {}", rows.display_name(), history.last_write_id().place)]
     #[asks]
     #[bytes(2_000)]
-    Copy { rows: RangeId, epoch: u64, history: Arc<WriteLog>, committed: u64, sent: Time },
+    Snapshot { rows: RangeId, epoch: u64, history: Arc<WriteLog>, committed: u64, sent: Time },
     /// A follower acknowledges the leader's log entries, snapshot or heartbeat, and reports where its own log ends.
     #[says("ack {}", last.place)]
     #[detail("the sender's log position for the {} rows is {}{}", rows.display_name(), last.place, if *wants { "; the sender requests the writes after that position" } else { "" })]
     #[routine(!*took)]
-    Has {
+    Ack {
         rows: RangeId,
         epoch: u64,
         /// The last entry in the follower's log.
@@ -104,23 +104,23 @@ pub enum Message {
     #[detail("asks whether the receiver would vote for the sender as leader of the {} range", rows.display_name())]
     #[asks]
     #[routine]
-    Poll { rows: RangeId, asked: Time },
+    PreVote { rows: RangeId, asked: Time },
     #[says("{}", if *free { "pre-vote: yes" } else { "pre-vote: no" })]
     #[detail("the pre-vote for the {} range is {granted_or_refused}", rows.display_name(), granted_or_refused = if *free { "granted" } else { "refused, because the current leader may still hold its lease" })]
     #[routine]
-    Polled { rows: RangeId, epoch: u64, asked: Time, free: bool },
+    PreVoteResponse { rows: RangeId, epoch: u64, asked: Time, free: bool },
     /// A candidate requests a vote to lead the range `rows` in `epoch`. In a leadership transfer, `released` is the outgoing
     /// leader's epoch, so the voter need not wait for that leader's lease to expire. In an ordinary election it is 0.
     #[says("vote request")]
     #[detail("requests a vote to lead the {} range in epoch {epoch}", rows.display_name())]
     #[asks]
-    Bid { rows: RangeId, epoch: u64, released: u64 },
+    VoteRequest { rows: RangeId, epoch: u64, released: u64 },
     /// A vote for the receiver to lead `epoch`. It carries the voter's log, `history`, and the latest epoch in which
     /// that log matched a leader's, `fits`, so that the winner can adopt the most recent log.
     #[says("vote")]
     #[detail("votes for the receiver to lead the {} range in epoch {epoch}; the voter's log position is {}", rows.display_name(), history.last_write_id().place)]
     #[bytes(2_000)]
-    Promise { rows: RangeId, epoch: u64, fits: u64, history: Arc<WriteLog> },
+    Vote { rows: RangeId, epoch: u64, fits: u64, history: Arc<WriteLog> },
     /// Rejects a message from a leader or candidate whose epoch is out of date. `epoch` is the sender's current epoch
     /// for the range `rows`.
     #[says("stale epoch")]
@@ -134,10 +134,10 @@ pub enum Message {
     TakeOver { rows: RangeId, epoch: u64 },
 
     /// Tells a node to list the key of an EU-only row in its copy of the row directory, the global metadata that lists each row's
-    /// region. Only the injected bug `keys_in_global_map` sends this.
+    /// region. Only the injected bug `keys_in_global_metadata` sends this.
     #[says("{key} is in Europe")]
     #[detail("global metadata update saying that row {key} is stored in Europe")]
-    Lists { key: Arc<str> },
+    Metadata { key: Arc<str> },
 }
 
 impl Message {
@@ -145,10 +145,13 @@ impl Message {
     pub fn range_id(&self) -> Option<RangeId> {
         use Message::*;
         match self {
-            Updates { rows, .. } | Copy { rows, .. } | Has { rows, .. } => Some(*rows),
-            Poll { rows, .. } | Polled { rows, .. } | Bid { rows, .. } | Promise { rows, .. } => Some(*rows),
+            Updates { rows, .. } | Snapshot { rows, .. } | Ack { rows, .. } => Some(*rows),
+            PreVote { rows, .. }
+            | PreVoteResponse { rows, .. }
+            | VoteRequest { rows, .. }
+            | Vote { rows, .. } => Some(*rows),
             Outdated { rows, .. } | TakeOver { rows, .. } => Some(*rows),
-            Request { .. } | Reply { .. } | Lists { .. } => None,
+            Request { .. } | Reply { .. } | Metadata { .. } => None,
         }
     }
 }

@@ -43,7 +43,7 @@
 //! # Differences from the real system
 //!
 //! The rule card, `card.md`, lists them. A region whose clients cannot reach one of two clouds, as in Russia in April 2018, can
-//! be modelled as a partition: `cut c3 | n1 n2 n3 n5 n6 n7`.
+//! be modelled as a partition: `partition c3 | n1 n2 n3 n5 n6 n7`.
 
 mod client;
 pub(crate) mod durable;
@@ -91,14 +91,10 @@ pub enum Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// The heartbeat tick. Leaders send heartbeats, and other voters check their election timeout.
-    #[named("beat")]
     Heartbeat,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 // The latency settings apply within a region. The latency between regions is added to them.

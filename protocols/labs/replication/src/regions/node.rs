@@ -14,7 +14,7 @@ const MAX_FORWARDING_HOPS: u8 = 3;
 pub struct Node {
     pub(super) replicas: SortedMap<RangeId, Replica>,
     /// The keys of EU-only rows in this node's copy of the row directory, the global metadata that lists each row's region. Only
-    /// the injected bug `keys_in_global_map` adds any.
+    /// the injected bug `keys_in_global_metadata` adds any.
     pub(super) eu_keys_in_row_directory: SortedSet<Arc<str>>,
 }
 
@@ -28,7 +28,7 @@ impl Node {
                 node.replicas.insert(range, Replica::start(range, &log, recovery, context));
             }
         }
-        context.set_timer(Timer::Heartbeat, context.settings().beat);
+        context.set_timer(Timer::Heartbeat, context.settings().heartbeat_interval);
         node
     }
 
@@ -37,7 +37,7 @@ impl Node {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(Timer::Heartbeat) => {
                 self.replicas.values_mut().for_each(|replica| replica.on_heartbeat_timer(context));
-                context.set_timer(Timer::Heartbeat, context.settings().beat);
+                context.set_timer(Timer::Heartbeat, context.settings().heartbeat_interval);
             }
             Event::Synced(sync) => self.replicas.values_mut().for_each(|it| it.on_synced(sync, context)),
             _ => {}
@@ -50,9 +50,9 @@ impl Node {
             Request { asker, ask, hops } => return self.on_request(asker, ask, hops, context),
             // This node forwarded the request, so it relays the response to the client.
             Reply { asker, .. } => return context.send(asker.client, message),
-            Lists { key } => {
+            Metadata { key } => {
                 if self.eu_keys_in_row_directory.insert(Arc::clone(&key)) {
-                    context.report_fact(Fact::Lists { key: Arc::clone(&key) });
+                    context.report_fact(Fact::KeyListed { key: Arc::clone(&key) });
                     context.write(DiskRecord::Lists(key));
                     context.sync();
                 }
@@ -61,7 +61,7 @@ impl Node {
             _ => {}
         }
         let Some(range) = message.range_id() else { return };
-        if matches!(message, Updates { .. } | Copy { .. }) && !self.replicas.contains_key(&range) {
+        if matches!(message, Updates { .. } | Snapshot { .. }) && !self.replicas.contains_key(&range) {
             let later = RecoveryInfo { starts: 1, ..RecoveryInfo::default() };
             self.replicas.insert(range, Replica::start(range, &Default::default(), later, context));
         }
@@ -70,21 +70,21 @@ impl Node {
             Updates { epoch, after, updates, committed, sent, closed, .. } => {
                 replica.on_log_entries(from, epoch, after, &updates, committed, sent, closed, context);
             }
-            Copy { epoch, history, committed, sent, .. } => {
+            Snapshot { epoch, history, committed, sent, .. } => {
                 replica.on_snapshot(from, epoch, history, committed, sent, context);
             }
-            Has { epoch, last, fits, wants, able, answers, spoke, .. } => {
+            Ack { epoch, last, fits, wants, able, answers, spoke, .. } => {
                 replica.on_follower_ack(from, epoch, last, fits, wants, able, answers, spoke, context);
             }
-            Poll { asked, .. } => replica.on_pre_vote_request(from, asked, context),
-            Polled { epoch, asked, free, .. } => {
+            PreVote { asked, .. } => replica.on_pre_vote_request(from, asked, context),
+            PreVoteResponse { epoch, asked, free, .. } => {
                 replica.on_pre_vote_response(from, epoch, asked, free, context)
             }
-            Bid { epoch, released, .. } => replica.on_vote_request(from, epoch, released, context),
-            Promise { epoch, fits, history, .. } => replica.on_vote(from, epoch, fits, history, context),
+            VoteRequest { epoch, released, .. } => replica.on_vote_request(from, epoch, released, context),
+            Vote { epoch, fits, history, .. } => replica.on_vote(from, epoch, fits, history, context),
             Outdated { epoch, .. } => replica.on_stale_epoch_rejection(epoch, context),
             TakeOver { epoch, .. } => replica.on_leadership_transfer(epoch, context),
-            Request { .. } | Reply { .. } | Lists { .. } => {}
+            Request { .. } | Reply { .. } | Metadata { .. } => {}
         }
     }
 
@@ -102,7 +102,7 @@ impl Node {
                 return reply_via_gateway(from, answer, context);
             }
             if is_follower_read && leader.is_none() {
-                context.report_fact(Fact::TooOld { client });
+                context.report_fact(Fact::TooStale { client });
                 return reply_via_gateway(from, ClientResponse::ReplicaTooStale, context);
             }
         }

@@ -15,12 +15,13 @@ impl Replica {
     pub(super) fn request_pre_votes(&self, context: &mut Context<'_>) {
         let (me, rows, requested_at) = (context.me(), self.range, context.monotonic_time());
         let others = context.settings().voter_nodes(rows).iter().copied().filter(|voter| *voter != me);
-        context.broadcast(others, &Message::Poll { rows, asked: requested_at });
+        context.broadcast(others, &Message::PreVote { rows, asked: requested_at });
     }
 
     pub fn on_pre_vote_request(&self, candidate: ActorId, requested_at: Time, context: &mut Context<'_>) {
         let (rows, epoch, is_granted) = (self.range, self.epoch(), !self.may_leader_lease_be_active(context));
-        context.send(candidate, Message::Polled { rows, epoch, asked: requested_at, free: is_granted });
+        context
+            .send(candidate, Message::PreVoteResponse { rows, epoch, asked: requested_at, free: is_granted });
     }
 
     pub fn on_pre_vote_response(
@@ -44,7 +45,7 @@ impl Replica {
 
     /// Returns true if a majority of the voters responded to a pre-vote request within the last election timeout.
     pub(super) fn can_reach_majority(&self, context: &Context<'_>) -> bool {
-        let (now, election_timeout) = (context.monotonic_time(), context.settings().patience);
+        let (now, election_timeout) = (context.monotonic_time(), context.settings().election_timeout);
         self.pre_vote_majority_satisfies(|it| now.since(it.requested_at) < election_timeout, context)
     }
 

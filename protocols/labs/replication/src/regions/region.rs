@@ -1,6 +1,6 @@
 //! The topology: the region of each node and client, the two ranges of rows, and the placement of their replicas.
 
-use VoterPlacement::{AcrossHomeZones, AcrossRegions, AsyncStandby};
+use VoterPlacement::{Regions, Standby, Zones};
 use sim::prelude::*;
 
 const fn node_id(node_number: u16) -> ActorId {
@@ -106,9 +106,9 @@ impl RangeId {
     pub fn voter_nodes(self, placement: VoterPlacement) -> &'static [ActorId] {
         match (self, placement) {
             (RangeId::EuOnly, _) => const { &[node_id(5), node_id(6), node_id(7)] },
-            (_, AcrossRegions) => const { &[node_id(1), node_id(2), node_id(5), node_id(6), node_id(4)] },
-            (_, AcrossHomeZones) => const { &[node_id(1), node_id(2), node_id(3)] },
-            (_, AsyncStandby) => const { &[node_id(1), node_id(4), node_id(5)] },
+            (_, Regions) => const { &[node_id(1), node_id(2), node_id(5), node_id(6), node_id(4)] },
+            (_, Zones) => const { &[node_id(1), node_id(2), node_id(3)] },
+            (_, Standby) => const { &[node_id(1), node_id(4), node_id(5)] },
         }
     }
 
@@ -116,7 +116,7 @@ impl RangeId {
     /// locally. It is empty for the EU-only rows, and if every region has a voter.
     pub fn non_voter_nodes(self, placement: VoterPlacement) -> &'static [ActorId] {
         const REMOTE_NON_VOTERS: &[ActorId] = &[node_id(4), node_id(5)];
-        if self == RangeId::AnyRegion && placement == AcrossHomeZones { REMOTE_NON_VOTERS } else { &[] }
+        if self == RangeId::AnyRegion && placement == Zones { REMOTE_NON_VOTERS } else { &[] }
     }
 
     /// Returns the only voter that may lead `epoch`. Epochs are assigned round-robin, so no epoch has two leaders.
@@ -132,14 +132,11 @@ impl RangeId {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum VoterPlacement {
     /// Five voters in three regions, two of them in the home region. A write waits for three.
-    #[named("regions")]
-    AcrossRegions,
+    Regions,
     /// Three voters in the home region, one per zone. A write waits for two.
-    #[named("zones")]
-    AcrossHomeZones,
+    Zones,
     /// One voter per region, replicated asynchronously. A write waits only for the leader.
-    #[named("standby")]
-    AsyncStandby,
+    Standby,
 }
 
 #[cfg(test)]
@@ -161,9 +158,7 @@ mod tests {
 
     #[test]
     fn first_leader_is_in_the_home_region_and_eu_voters_are_in_europe() {
-        for copies in
-            [VoterPlacement::AcrossRegions, VoterPlacement::AcrossHomeZones, VoterPlacement::AsyncStandby]
-        {
+        for copies in [VoterPlacement::Regions, VoterPlacement::Zones, VoterPlacement::Standby] {
             for rows in RangeId::ALL {
                 assert_eq!(Region::of_actor(rows.leader_of_epoch(copies, 1)), rows.home_region());
                 assert!(rows.voter_nodes(copies).iter().all(|node| rows.may_be_stored_on(*node)));
@@ -171,7 +166,7 @@ mod tests {
                 assert_eq!(rows.leader_of_epoch(copies, 2), rows.leader_of_epoch(copies, 2 + round));
             }
         }
-        let voters = RangeId::AnyRegion.voter_nodes(VoterPlacement::AcrossRegions);
+        let voters = RangeId::AnyRegion.voter_nodes(VoterPlacement::Regions);
         let of = |region| voters.iter().filter(|node| Region::of_actor(**node) == region).count();
         assert!(Region::ALL.into_iter().all(|region| of(region) <= 2), "any region may be lost");
     }

@@ -90,7 +90,7 @@ impl Replica {
         if recovery.starts == 0 {
             replica.apply_and_persist(RangeDiskRecord::Promise(1), context);
             replica.apply_and_persist(RangeDiskRecord::LogMatchesLeader, context);
-            if range.leader_of_epoch(context.settings().copies, 1) == context.me() {
+            if range.leader_of_epoch(context.settings().placement, 1) == context.me() {
                 replica.become_leader(context);
                 return replica;
             }
@@ -137,7 +137,7 @@ impl Replica {
     /// Returns the leader, if this replica has heard from it within the election timeout.
     pub fn recently_heard_leader(&self, context: &Context<'_>) -> Option<ActorId> {
         let silence = context.monotonic_time().since(self.leader_last_heard_at);
-        self.known_leader.filter(|_| silence <= context.settings().patience)
+        self.known_leader.filter(|_| silence <= context.settings().election_timeout)
     }
 
     // --- disk and network ---
@@ -165,13 +165,13 @@ impl Replica {
 
     pub(super) fn record_role_in_trace(&self, context: &mut Context<'_>) {
         let (post, last) = (self.current_role(), self.log().last_write_id());
-        context.report_fact(Fact::Stands { rows: self.range, post, epoch: self.epoch(), last });
+        context.report_fact(Fact::RoleAssigned { rows: self.range, post, epoch: self.epoch(), last });
     }
 
     /// Restarts a voter's election timeout. Voters earlier in the range's voter list wait less, so that the home region
     /// usually wins, and random jitter breaks ties. Does nothing on a non-voter.
     pub(super) fn reset_election_deadline(&mut self, context: &mut Context<'_>) {
-        let election_timeout = context.settings().patience;
+        let election_timeout = context.settings().election_timeout;
         let voters = context.settings().voter_nodes(self.range);
         let Some(rank) = voters.iter().position(|voter| *voter == context.me()) else { return };
         let step = Span(election_timeout.0 / 4);
@@ -203,7 +203,7 @@ impl Replica {
     /// Starts an election after the election timeout has expired and a majority has granted the pre-vote.
     pub(super) fn start_election(&mut self, context: &mut Context<'_>) {
         let epoch = self.request_votes(0, context);
-        context.report_fact(Fact::Bids { rows: self.range, epoch });
+        context.report_fact(Fact::ElectionStarted { rows: self.range, epoch });
         let silence = context.monotonic_time().since(self.leader_last_heard_at);
         context.rule("elect", || format!("requests votes, because it has heard from no leader for {} and a majority granted its pre-vote", silence.rounded()));
     }
@@ -213,7 +213,7 @@ impl Replica {
     /// is handing over, whose lease the voters need not wait out, or 0 in an ordinary election.
     fn request_votes(&mut self, outgoing_leader_epoch: Epoch, context: &mut Context<'_>) -> Epoch {
         let (me, rows, settings) = (context.me(), self.range, context.settings());
-        let (copies, voters) = (settings.copies, settings.voter_nodes(self.range));
+        let (copies, voters) = (settings.placement, settings.voter_nodes(self.range));
         let mut epoch = self.epoch().max(self.highest_epoch_seen) + 1;
         while self.range.leader_of_epoch(copies, epoch) != me {
             epoch += 1;
@@ -222,7 +222,7 @@ impl Replica {
         self.own_election = Some(ElectionInProgress { epoch, votes_received: SortedMap::new() });
         self.reset_election_deadline(context);
         for voter in voters.iter().filter(|voter| **voter != me) {
-            let request = Message::Bid { rows, epoch, released: outgoing_leader_epoch };
+            let request = Message::VoteRequest { rows, epoch, released: outgoing_leader_epoch };
             self.send_after_sync(*voter, request, context);
         }
         epoch
@@ -232,7 +232,7 @@ impl Replica {
     /// the replica started or heard from a leader within the last election timeout, or holds a valid lease itself.
     pub(super) fn may_leader_lease_be_active(&self, context: &Context<'_>) -> bool {
         let now = context.monotonic_time();
-        now < self.leader_last_heard_at + context.settings().patience
+        now < self.leader_last_heard_at + context.settings().election_timeout
             || self.lease_expires_at(context).is_some_and(|until| now < until)
     }
 
@@ -293,7 +293,7 @@ impl Replica {
             self.apply_and_persist(RangeDiskRecord::Promise(epoch), context);
         }
         let (fits, history) = (self.in_memory_state.fits, Arc::new(self.log().clone()));
-        self.send_after_sync(candidate, Message::Promise { rows: self.range, epoch, fits, history }, context);
+        self.send_after_sync(candidate, Message::Vote { rows: self.range, epoch, fits, history }, context);
     }
 
     /// Counts the vote of `voter` for `epoch`. With a majority, this replica adopts the most recent log and becomes the leader.
@@ -396,7 +396,7 @@ impl Replica {
         let new: Arc<[_]> = entries.iter().filter(|update| update.id.place > last.place).cloned().collect();
         let has_appended = !new.is_empty();
         for LogEntry { id, key, value, .. } in new.iter().cloned() {
-            context.report_fact(Fact::Takes { id, key, text: value, from: Some(from) });
+            context.report_fact(Fact::Appended { id, key, text: value, from: Some(from) });
         }
         if has_appended {
             let is_abroad = !self.range.may_be_stored_on(context.me());
@@ -471,13 +471,13 @@ impl Replica {
         let fits = self.matches_leader_log();
         let (spoke, able) = (context.monotonic_time(), self.can_reach_majority(context));
         let (answers, wants, took) = (leader_sent_at, needs_entries, got_new_data);
-        let has = Message::Has { rows, epoch, last, fits, wants, took, able, answers, spoke };
+        let has = Message::Ack { rows, epoch, last, fits, wants, took, able, answers, spoke };
         self.send_after_sync(leader, has, context);
     }
 
     /// Reads `key` from this replica's own data as of its closed timestamp, the latest time up to which it is known to have every
     /// write. Returns `None` if it has no closed timestamp, or one older than the staleness limit. With the injected bug
-    /// `stale_without_bound`, it skips both checks and returns its latest committed value.
+    /// `unbounded_staleness`, it skips both checks and returns its latest committed value.
     pub fn try_follower_read(
         &self,
         client: ActorId,
@@ -485,7 +485,7 @@ impl Replica {
         context: &mut Context<'_>,
     ) -> Option<ClientResponse> {
         let age = self.closed_timestamp.map(|closed| context.monotonic_time().since(closed.since));
-        let any = context.settings().potholes.stale_without_bound;
+        let any = context.settings().potholes.unbounded_staleness;
         let bound = context.settings().drift_adjusted_staleness_limit();
         let is_refused = !any && age.is_none_or(|age| age > bound);
         context.rule("follower-read", || {
@@ -506,7 +506,7 @@ format!("{decision} {client}'s read locally: its staleness is {staleness}, and {
             return None;
         }
         let place = if any { self.commit_position } else { self.closed_timestamp?.place };
-        context.report_fact(Fact::Near { client, age_ms: age.map(|age| age.0 / 1_000_000) });
+        context.report_fact(Fact::LocalRead { client, age_ms: age.map(|age| age.0 / 1_000_000) });
         Some(ClientResponse::Found(self.log().value_as_of(key, place).cloned()))
     }
 

@@ -1,6 +1,6 @@
 //! The lab's settings and potholes (injected bugs), and the quorums and time bounds derived from them.
 
-use super::Invariant::{AckedWriteSurvives, DataResidency, DeposedLeaderNeverAcks};
+use super::Invariant::{DataResidency, Durability, SingleActiveLeader};
 use super::{NODE_COUNT, RangeId};
 use crate::chain::settings::drift_safe_lease_duration;
 use sim::lab::relation::Relation;
@@ -13,11 +13,9 @@ pub use super::region::VoterPlacement;
 pub enum ReadPolicy {
     /// The replica that receives a read serves it if its data is fresh enough. Otherwise it forwards the read to the leader, or
     /// rejects it if it knows of no live leader.
-    #[named("near")]
-    NearestReplica,
+    Nearest,
     /// The leader serves every read.
-    #[named("home")]
-    LeaderOnly,
+    Leader,
 }
 
 /// The multi-region lab's settings, such as replica placement, read policy, latencies and timeouts.
@@ -31,26 +29,26 @@ pub struct Settings {
     /// survives a region failure. With “zones”, it waits for two of three replicas in the home region and survives a
     /// zone failure. With “standby”, it waits only for the leader and is replicated asynchronously.
     #[choice]
-    pub copies: VoterPlacement,
+    pub placement: VoterPlacement,
     /// Which replica serves reads: the “nearest” replica, which may be slightly stale, or the “leader”.
     #[choice]
     pub reads: ReadPolicy,
     /// The maximum staleness of a follower read. A replica that is more stale forwards the read to the leader or
     /// rejects it.
     #[span(5s, 100ms..=600s)]
-    pub max_age: Span,
+    pub max_staleness: Span,
     /// How far the closed timestamp trails the present. The leader tells each follower when that follower has every
     /// write made before this timestamp. CockroachDB's default is 3 s.
     #[span(3s, 0s..=60s)]
     #[live]
-    pub close_after: Span,
+    pub closed_timestamp_lag: Span,
     /// How often a leader sends heartbeats to its followers.
     #[span(200ms, 5ms..=60s)]
-    pub beat: Span,
+    pub heartbeat_interval: Span,
     /// The least time that a voter waits without hearing from the leader before starting an election. The leader's lease is
     /// slightly shorter.
     #[span(1500ms, 10ms..=600s)]
-    pub patience: Span,
+    pub election_timeout: Span,
     /// The maximum clock drift that leases allow for, in either direction.
     #[count(100_000, 0..=500_000, "ppm")]
     pub drift_limit: i64,
@@ -72,17 +70,17 @@ pub struct Settings {
     #[common]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common]
-    pub think: Span,
+    pub think_time: Span,
     #[common(50)]
     pub reads_share: u64,
     #[common]
     pub timeout: Span,
     #[common(5s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -92,17 +90,17 @@ pub struct Settings {
 pub struct Potholes {
     /// The leader acknowledges writes without waiting for other replicas and keeps serving when it is partitioned.
     /// Nothing stops it before a new leader is promoted.
-    #[breaks("Failover without fencing", DeposedLeaderNeverAcks, AckedWriteSurvives, "bounded-staleness")]
+    #[breaks("Failover without fencing", SingleActiveLeader, Durability, "bounded-staleness")]
     pub promote_unfenced: bool,
     /// A replica serves reads from its own data, however stale that data is.
     #[breaks("Unbounded stale reads", "bounded-staleness")]
-    pub stale_without_bound: bool,
+    pub unbounded_staleness: bool,
     /// Every region gets a non-voting replica of every row, including the EU-only rows.
     #[breaks("Non-voting replicas in every region", DataResidency)]
-    pub readers_everywhere: bool,
+    pub non_voters_everywhere: bool,
     /// The metadata that says where each row is stored contains the rows' keys, and it is replicated to every region.
     #[breaks("Keys in global metadata", DataResidency)]
-    pub keys_in_global_map: bool,
+    pub keys_in_global_metadata: bool,
     /// When a replica of the EU-only rows falls silent, the leader creates a replacement outside Europe.
     #[breaks("Replace a replica outside Europe", DataResidency)]
     pub repair_abroad: bool,
@@ -110,7 +108,7 @@ pub struct Potholes {
 
 impl Settings {
     pub fn voter_nodes(&self, range: RangeId) -> &'static [ActorId] {
-        range.voter_nodes(self.copies)
+        range.voter_nodes(self.placement)
     }
 
     pub fn majority_size(&self, range: RangeId) -> usize {
@@ -120,8 +118,8 @@ impl Settings {
     /// Returns every node that the leader replicates `range` to: the voters and the non-voters.
     pub fn replica_nodes(&self, range: RangeId) -> Vec<ActorId> {
         let mut keepers = self.voter_nodes(range).to_vec();
-        keepers.extend(range.non_voter_nodes(self.copies));
-        if range == RangeId::EuOnly && self.potholes.readers_everywhere {
+        keepers.extend(range.non_voter_nodes(self.placement));
+        if range == RangeId::EuOnly && self.potholes.non_voters_everywhere {
             keepers.extend([ActorId::node(1), ActorId::node(4)]);
         }
         keepers
@@ -130,30 +128,30 @@ impl Settings {
     /// Returns true if the leader acknowledges writes to `range` without waiting for any other replica.
     pub fn acks_without_replication(&self, range: RangeId) -> bool {
         self.potholes.promote_unfenced
-            || range == RangeId::AnyRegion && self.copies == VoterPlacement::AsyncStandby
+            || range == RangeId::AnyRegion && self.placement == VoterPlacement::Standby
     }
 
     pub fn allows_follower_reads(&self) -> bool {
-        self.reads == ReadPolicy::NearestReplica || self.potholes.stale_without_bound
+        self.reads == ReadPolicy::Nearest || self.potholes.unbounded_staleness
     }
 
     /// Returns the lease duration on the leader's clock, counted from the send time of a message that a majority acknowledged. It
     /// is the voters' election timeout, shortened to allow for clock drift.
     pub fn lease_duration(&self) -> Span {
-        drift_safe_lease_duration(self.patience, self.drift_limit)
+        drift_safe_lease_duration(self.election_timeout, self.drift_limit)
     }
 
     /// Returns how old a replica's data may be, on its own clock, for it to serve a read without asking the leader.
-    /// This is the `max_age` setting, shortened because that clock may run slow.
+    /// This is the `max_staleness` setting, shortened because that clock may run slow.
     pub fn drift_adjusted_staleness_limit(&self) -> Span {
         let (whole, slow) = (1_000_000u128, u128::from(self.drift_limit.unsigned_abs()));
-        Span(u64::try_from(u128::from(self.max_age.0) * (whole - slow) / whole).unwrap_or_default())
+        Span(u64::try_from(u128::from(self.max_staleness.0) * (whole - slow) / whole).unwrap_or_default())
     }
 
     /// Returns an upper bound on a round trip between the two most distant regions, including fsyncs and processing.
     fn max_round_trip_time(&self) -> Span {
         let far = self.east_west.max(self.east_europe).max(self.west_europe);
-        (far + self.latency_max + self.sync_max) * 2 + self.work * 20
+        (far + self.latency_max + self.sync_max) * 2 + self.processing_time * 20
     }
 
     /// Returns true if these settings let the lab guarantee that requests complete once faults have healed: heartbeats
@@ -164,30 +162,30 @@ impl Settings {
 
     pub(super) fn progress_relations(&self) -> [Relation; 5] {
         let round_trip = self.max_round_trip_time();
-        let burst = self.work * (u64::from(self.clients + NODE_COUNT) * 8);
+        let burst = self.processing_time * (u64::from(self.clients + NODE_COUNT) * 8);
         [
             Relation::at_least(
                 "the lease",
                 self.lease_duration(),
                 "three heartbeats plus two round trips",
-                self.beat * 3 + round_trip * 2,
+                self.heartbeat_interval * 3 + round_trip * 2,
             ),
             Relation::at_least(
                 "heartbeat_interval",
-                self.beat,
+                self.heartbeat_interval,
                 "the time to process a burst of messages",
                 burst,
             ),
             Relation::at_least("timeout", self.timeout, "the time to process a burst of messages", burst),
             Relation::at_least(
                 "4 × think_time",
-                self.think * 4,
+                self.think_time * 4,
                 "the time to process a burst of messages",
                 burst,
             ),
             Relation::at_least(
                 "client_deadline",
-                self.give_up,
+                self.client_deadline,
                 "timeout plus three round trips",
                 round_trip * 3 + self.timeout,
             ),
@@ -198,7 +196,7 @@ impl Settings {
     /// transfer to the home region, and the client's retries.
     pub fn max_latency_after_healing(&self) -> Span {
         let slowest_disk = self.sync_max * 100;
-        let client_retries = self.timeout * 4 + self.give_up + self.think * 2;
-        self.patience * 10 + self.max_round_trip_time() * 10 + client_retries + slowest_disk
+        let client_retries = self.timeout * 4 + self.client_deadline + self.think_time * 2;
+        self.election_timeout * 10 + self.max_round_trip_time() * 10 + client_retries + slowest_disk
     }
 }

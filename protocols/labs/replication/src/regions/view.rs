@@ -25,8 +25,8 @@ pub(super) fn describe_actor(me: ActorId, state: Option<&Actor>, durable: &Durab
         None => {
             for (range, log) in &durable.logs {
                 let (id, name) = match range {
-                    RangeId::AnyRegion => ("has", "unrestricted writes on disk"),
-                    RangeId::EuOnly => ("bound", "EU-only writes on disk"),
+                    RangeId::AnyRegion => ("unrestricted-writes", "unrestricted writes on disk"),
+                    RangeId::EuOnly => ("eu-only-role", "EU-only writes on disk"),
                 };
                 view.add_field(id, name, log.history.last_write_id().place, "");
             }
@@ -64,17 +64,22 @@ fn fill_node_view(me: ActorId, node: &Node, view: &mut ActorView) {
     view.headline = lines.next().unwrap_or_else(|| "Stores no rows and only forwards requests".to_owned());
     view.subline = lines.next().unwrap_or_else(|| format!("Accepts client requests in {region}"));
     if let Some((replica, post)) = open {
-        view.add_field("open", "role for unrestricted rows", post.display_name(), "stands");
-        view.add_field("epoch", "epoch", replica.epoch(), "stands");
-        view.add_field("has", "writes to unrestricted rows", replica.log_end(), "takes");
+        view.add_field(
+            "unrestricted-role",
+            "role for unrestricted rows",
+            post.display_name(),
+            "role-assigned",
+        );
+        view.add_field("epoch", "epoch", replica.epoch(), "role-assigned");
+        view.add_field("unrestricted-writes", "writes to unrestricted rows", replica.log_end(), "appended");
     }
     if let Some((replica, post)) = bound {
-        view.add_field("bound", "role for EU-only rows", post.display_name(), "stands");
-        view.add_field("bound_has", "writes to EU-only rows", replica.log_end(), "takes");
+        view.add_field("eu-only-role", "role for EU-only rows", post.display_name(), "role-assigned");
+        view.add_field("eu-only-writes", "writes to EU-only rows", replica.log_end(), "appended");
     }
     let keys =
         (!node.eu_keys_in_row_directory.is_empty()).then(|| join_with(&node.eu_keys_in_row_directory, " "));
-    view.add_field_if_some("listed", "keys in global metadata", keys, "lists");
+    view.add_field_if_some("listed", "keys in global metadata", keys, "key-listed");
 }
 
 /// Returns a node's replica of `range`, if the node is up and has one.
@@ -193,7 +198,7 @@ fn staleness_table_entry(cluster: &ClusterState<'_>, id: ActorId) -> Option<Tabl
     let age = replica_staleness(cluster, id, live_replica(cluster, id, RangeId::AnyRegion)?)?;
     let rounded = Span::millis(age.0 / 100_000_000 * 100);
     let text = if rounded == Span::ZERO { "now".to_owned() } else { format!("{rounded} ago") };
-    let tone = if age > cluster.settings.max_age { Emphasis::InTransition } else { Emphasis::Plain };
+    let tone = if age > cluster.settings.max_staleness { Emphasis::InTransition } else { Emphasis::Plain };
     Some(TableEntry::new(text).emphasised(tone))
 }
 

@@ -22,7 +22,7 @@ pub(super) fn draw(cluster: &ClusterState<'_>, past: &TraceSoFar<'_>) -> Whitebo
     let mut requests = RequestTimeline::new(past, settings.load);
     let violating_replica = past.violation().and_then(|_| {
         blame_leader_for_lost_write(cluster, past, &mut requests).or_else(|| {
-            let max_age = if settings.allows_follower_reads() { settings.max_age } else { Span::ZERO };
+            let max_age = if settings.allows_follower_reads() { settings.max_staleness } else { Span::ZERO };
             let read = requests.mark_stale_read(max_age)?;
             Some(ViolatingReplica { node: read.answered_by?, range: RangeId::of_key(&read.key) })
         })
@@ -57,10 +57,10 @@ fn blame_leader_for_lost_write(
 ) -> Option<ViolatingReplica> {
     let leaders = RangeId::ALL.map(|range| newest_leader(cluster, range));
     let mut facts = victim_first(past, past.facts::<Fact>(anomaly_search_period(past)), |fact| {
-        if let Fact::Answered { text, .. } = fact { Some(text) } else { None }
+        if let Fact::ResponseReceived { text, .. } = fact { Some(text) } else { None }
     });
     facts.find_map(|(at, client, fact)| {
-        let Fact::Answered { text, node, wrote, eu_only_write, .. } = fact else { return None };
+        let Fact::ResponseReceived { text, node, wrote, eu_only_write, .. } = fact else { return None };
         let (range, id) = super::fact::pick_nonzero_write_id(*wrote, *eu_only_write);
         let (leader, current) = leaders[range as usize]?;
         if current.epoch() < id.config || current.log().write_id_at(id.place) == Some(id) {
@@ -149,7 +149,7 @@ fn add_replica_to_region_card(
     let serves_reads = range == RangeId::AnyRegion && cluster.settings.allows_follower_reads();
     let follower = replica.filter(|it| is_nearest && serves_reads && !it.is_leader());
     if let Some(age) = follower.and_then(|it| replica_staleness(cluster, id, it)) {
-        let style = if age > cluster.settings.max_age { InTransition } else { Faint };
+        let style = if age > cluster.settings.max_staleness { InTransition } else { Faint };
         card.lines.push(DiagramItem::new(&format!("{id} is up to {:.1} s stale", age.seconds()), style));
     }
 }

@@ -155,13 +155,13 @@ impl OutboundCallManager {
             last_error: ResponseStatus::DownstreamFailed,
         };
         self.open_calls.insert(call_id, call);
-        context.set_timer(Timer::Due(call_id), time_limit);
+        context.set_timer(Timer::Deadline(call_id), time_limit);
         if !self.try_send_attempt(call_id, context) {
             return self.finish_call(call_id, ResponseStatus::DownstreamFailed, context);
         }
         let (_, callee_count) = context.settings().first_callee_number_with_count(context.me());
-        if callee_count > 1 && context.settings().hedge > Span::ZERO {
-            context.set_timer(Timer::Hedge(call_id), context.settings().hedge);
+        if callee_count > 1 && context.settings().hedge_delay > Span::ZERO {
+            context.set_timer(Timer::Hedge(call_id), context.settings().hedge_delay);
         }
         None
     }
@@ -194,7 +194,7 @@ impl OutboundCallManager {
         let attempt = call.attempt_count;
         call.attempts_in_flight.push(CallAttempt { attempt_number: attempt, target, breaker_generation });
         let time = time_until(now, call.deadline);
-        let propagated = (!context.settings().potholes.deadline_not_passed).then_some(time);
+        let propagated = (!context.settings().potholes.no_deadline_propagation).then_some(time);
         let timeout = context.settings().attempt_timeout(context.me()).min(time);
         let is_client_retry = attempt > 1 && context.me().is_client();
         context.rule("attempt", || {
@@ -242,7 +242,10 @@ impl OutboundCallManager {
         });
         if answer == ResponseStatus::Ok {
             if attempt > 1 {
-                context.report_fact(Fact::Helped { attempt, hedged: !call.attempts_in_flight.is_empty() });
+                context.report_fact(Fact::AttemptSucceeded {
+                    attempt,
+                    hedged: !call.attempts_in_flight.is_empty(),
+                });
             }
             self.record_outcome_in_overload_guard(from, generation, true, context);
             return self.finish_call(call_id, ResponseStatus::Ok, context);
@@ -313,14 +316,14 @@ impl OutboundCallManager {
         let is_over_budget = self.retry_budget.retries_left() == 0;
         if !self.retry_budget.try_spend_retry(context.settings()) {
             context.rule("hedge", || "does not hedge because its retry budget is exhausted".to_owned());
-            context.report_fact(Fact::RetryBudgetExhausted);
+            context.report_fact(Fact::BudgetExhausted);
         } else if self.try_send_attempt(call_id, context) {
-            let delay = context.settings().hedge;
+            let delay = context.settings().hedge_delay;
             context.rule("hedge", || {
                 let budget = self.retry_budget.explain_spending(is_over_budget);
                 format!("hedges because its first attempt has had no response for {delay}, {budget}")
             });
-            context.report_fact(Fact::HedgedRequestSent);
+            context.report_fact(Fact::Hedges);
         } else {
             self.retry_budget.refund_retry();
         }
@@ -365,7 +368,7 @@ impl OutboundCallManager {
         let is_over_budget = self.retry_budget.retries_left() == 0;
         if !self.retry_budget.try_spend_retry(context.settings()) {
             context.rule("retry", || "does not retry because its retry budget is exhausted".to_owned());
-            context.report_fact(Fact::RetryBudgetExhausted);
+            context.report_fact(Fact::BudgetExhausted);
             return false;
         }
         call.is_backing_off = true;
@@ -394,7 +397,7 @@ impl OutboundCallManager {
         context: &mut Context<'_>,
     ) -> Option<FinishedCall> {
         let call = self.open_calls.remove(&id)?;
-        for timer in [Timer::Attempt(id), Timer::Retry(id), Timer::Hedge(id), Timer::Due(id)] {
+        for timer in [Timer::Attempt(id), Timer::Retry(id), Timer::Hedge(id), Timer::Deadline(id)] {
             context.cancel_timer(timer);
         }
         for late in &call.overdue_attempts {

@@ -40,7 +40,7 @@ impl Client {
     /// Creates the client. If the background workload (the `load` setting) is on, schedules the first call of each end-user
     /// device that it simulates at a random time.
     pub fn start(context: &mut Context<'_>) -> Self {
-        schedule_background_calls(context.settings().period, context);
+        schedule_background_calls(context.settings().request_interval, context);
         let outbound_calls = OutboundCallManager::new(RecoveryInfo::default());
         Self { outbound_calls, load_surge_factor: 1, recent_outcomes: RecentCallOutcomes::default() }
     }
@@ -76,7 +76,7 @@ impl Client {
                 let done = self.outbound_calls.on_reply(from, call, attempt, answer, context);
                 self.on_call_finished(done, context);
             }
-            Message::ReconnectRequired => self.reschedule_calls_after_reconnect(context),
+            Message::Hello => self.reschedule_calls_after_reconnect(context),
             Message::Request { .. } => {}
         }
     }
@@ -87,8 +87,9 @@ impl Client {
         if !context.settings().load {
             return;
         }
-        context.report_fact(Fact::DevicesReconnecting);
-        let (in_lockstep, period) = (context.settings().potholes.no_jitter, context.settings().period);
+        context.report_fact(Fact::Reconnects);
+        let (in_lockstep, period) =
+            (context.settings().potholes.no_jitter, context.settings().request_interval);
         context.rule("reconnect", || match in_lockstep {
             true => {
                 format!("reconnects all its devices at the same moment, so they call together every {period}")
@@ -97,21 +98,21 @@ impl Client {
         });
         let mut draw = context.new_rng();
         for device in 0..context.settings().devices {
-            context.set_timer(Timer::Tick(device), context.settings().reconnect_delay(&mut draw));
+            context.set_timer(Timer::NextCall(device), context.settings().reconnect_delay(&mut draw));
         }
     }
 
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context<'_>) {
         let done = match timer {
-            Timer::Tick(device) => return self.make_periodic_call(device, context),
+            Timer::NextCall(device) => return self.make_periodic_call(device, context),
             Timer::SurgeEnd => {
                 self.load_surge_factor = 1;
                 return context.report_fact(Fact::Surge { times: 1 });
             }
             Timer::Attempt(call) => self.outbound_calls.on_attempt_timeout(call, context),
-            Timer::Hedge(_) | Timer::WorkSliceDone => None,
+            Timer::Hedge(_) | Timer::Next => None,
             Timer::Retry(call) => self.outbound_calls.on_backoff_elapsed(call, context),
-            Timer::Due(call) => self.outbound_calls.on_deadline(call, context),
+            Timer::Deadline(call) => self.outbound_calls.on_deadline(call, context),
         };
         self.on_call_finished(done, context);
     }
@@ -120,9 +121,9 @@ impl Client {
     /// next call.
     fn make_periodic_call(&mut self, device: u16, context: &mut Context<'_>) {
         let mut draw = context.new_rng();
-        let wait = context.settings().apply_jitter(context.settings().period, &mut draw);
+        let wait = context.settings().apply_jitter(context.settings().request_interval, &mut draw);
         let wait = Span((wait.0 / u64::from(self.load_surge_factor.max(1))).max(1));
-        context.set_timer(Timer::Tick(device), wait);
+        context.set_timer(Timer::NextCall(device), wait);
         let key = draw.random_range(0..u64::from(context.settings().keys));
         self.start_call(ItemKey(u16::try_from(key).unwrap_or_default()), context);
     }
@@ -141,7 +142,7 @@ impl Client {
         self.load_surge_factor = factor.max(1);
         context.report_fact(Fact::Surge { times: self.load_surge_factor });
         context.set_timer(Timer::SurgeEnd, duration);
-        let period = Span(context.settings().period.0 / u64::from(self.load_surge_factor));
+        let period = Span(context.settings().request_interval.0 / u64::from(self.load_surge_factor));
         schedule_background_calls(period, context);
     }
 
@@ -150,7 +151,9 @@ impl Client {
         let CallPurpose::Wish(operation) = cause else { return };
         self.recent_outcomes.record(answer == ResponseStatus::Ok);
         let (fact, outcome, responder) = match answer {
-            ResponseStatus::Ok => (Fact::Answered { took }, OperationOutcome::Ok, Some(FRONT_END_NODE)),
+            ResponseStatus::Ok => {
+                (Fact::ResponseReceived { took }, OperationOutcome::Ok, Some(FRONT_END_NODE))
+            }
             _ => (Fact::GaveUp { took, answer }, OperationOutcome::Unknown, None),
         };
         context.report_fact(fact);
@@ -164,7 +167,7 @@ fn schedule_background_calls(period: Span, context: &mut Context<'_>) {
     if context.settings().load {
         let mut draw = context.new_rng();
         for device in 0..context.settings().devices {
-            context.set_timer(Timer::Tick(device), Span(draw.random_range(0..period.0.max(1))));
+            context.set_timer(Timer::NextCall(device), Span(draw.random_range(0..period.0.max(1))));
         }
     }
 }

@@ -23,8 +23,7 @@ pub enum Fact {
     /// A service's cache was emptied by a restart or a flush.
     #[says("{me}'s cache is empty")]
     #[matters]
-    #[named("cold")]
-    CacheEmptied,
+    CacheEmpty,
     /// The backlog changed: `waiting` requests are queued, and `held` requests are waiting on a downstream call.
     #[says("{me} has {} in its queue{}", pluralize(u64::from(*waiting), "request"), match held {
         0 => String::new(),
@@ -36,26 +35,23 @@ pub enum Fact {
     #[values(u32::from(*busy))]
     Works { busy: bool },
     #[says("{me} sheds a request from {whom}")]
-    TurnedAway { whom: ActorId },
+    Shed { whom: ActorId },
     #[says("{me} drops a queued request that can no longer meet its deadline")]
-    #[named("expired")]
-    ExpiredRequestDropped,
+    Expired,
     #[says("{me} serves a request from {whom} whose deadline has already passed")]
     ServedLate { whom: ActorId },
     #[says("{me} schedules a retry (attempt {attempt})")]
     Retries { attempt: u32 },
     #[says("{me} sends a hedged request to a second service")]
-    #[named("hedges")]
-    HedgedRequestSent,
+    Hedges,
     /// A call succeeded on attempt number `attempt`, which was not its first. `hedged` is true if other attempts were still in
     /// flight, as with a hedged request, and false for a plain retry.
     #[says("{me}'s {} (attempt {attempt}) {}", if *hedged { "hedged request" } else { "retry" }, if *hedged { "gets the first response" } else { "succeeds" })]
     #[values(attempt, if *hedged { "hedge" } else { "retry" })]
-    Helped { attempt: u32, hedged: bool },
+    AttemptSucceeded { attempt: u32, hedged: bool },
     /// A caller skipped a retry or a hedged request because its retry budget is exhausted.
     #[says("{me} does not retry because its retry budget is exhausted")]
-    #[named("unaffordable")]
-    RetryBudgetExhausted,
+    BudgetExhausted,
     #[says("{me}'s circuit breaker for {target} {}", if *open { "opens" } else { "closes" })]
     #[values(target, if *open { "open" } else { "closed" })]
     #[matters]
@@ -69,13 +65,13 @@ pub enum Fact {
     Fetches { key: ItemKey, on_way: u32 },
     #[says("{me} coalesces another request for {key} into the read that is already in flight")]
     #[values(key.to_string())]
-    Shares { key: ItemKey },
+    Coalesced { key: ItemKey },
     #[says("{me} caches {key} and now has {} in its cache", pluralize(u64::from(*size), "key"))]
     #[values(key.to_string(), size)]
-    Keeps { key: ItemKey, size: u32 },
+    Cached { key: ItemKey, size: u32 },
     #[says("one of {me}'s devices gets a response after {} ms", span_in_millis(*took))]
     #[values(span_in_millis(*took))]
-    Answered { took: Span },
+    ResponseReceived { took: Span },
     /// A client gave up on a call after `took`. `answer` is the call's final error.
     #[says("one of {me}'s devices gives up after {} ms{}", span_in_millis(*took), match answer {
         ResponseStatus::DeadlineExceeded => String::new(),
@@ -86,8 +82,7 @@ pub enum Fact {
     GaveUp { took: Span, answer: ResponseStatus },
     #[says("{me}'s devices reconnect")]
     #[matters]
-    #[named("reconnects")]
-    DevicesReconnecting,
+    Reconnects,
     #[says("{me}'s request rate {}", match times {
         1 => "returns to normal".to_owned(),
         times => format!("surges to {times} times its normal level"),

@@ -70,11 +70,11 @@ sim::figures! {
         x: Axis::logarithmic("fan-out", ""),
         y: Axis::linear("slow requests", "%"),
         published: &[
-            ReferenceCurve { name: "one in 100", points: &[(1.0, 1.0), (100.0, 63.4)] },
-            ReferenceCurve { name: "one in 10,000", points: &[(2_000.0, 18.13)] },
+            ReferenceCurve { name: "1 in 100 responses is slow", points: &[(1.0, 1.0), (100.0, 63.4)] },
+            ReferenceCurve { name: "1 in 10,000 responses is slow", points: &[(2_000.0, 18.13)] },
         ],
         ours: FigureReproductionMethod::Computed {
-            names: &["one in 100", "one in 10,000"],
+            names: &["1 in 100 responses is slow", "1 in 10,000 responses is slow"],
             parts: FAN_OUT_DEGREES.len() as u32,
             part: tail_latency_points,
         },
@@ -92,7 +92,7 @@ sim::figures! {
         y: Axis::linear("calls", ""),
         published: &[],
         ours: FigureReproductionMethod::Computed {
-            names: &["no back-off", "exponential", "equal jitter", "full jitter", "decorrelated"],
+            names: &["no backoff", "exponential", "equal jitter", "full jitter", "decorrelated jitter"],
             parts: (CONTENDING_CLIENT_COUNTS.len() * BACKOFF_STRATEGY_COUNT) as u32,
             part: backoff_jitter_points,
         },
@@ -114,17 +114,18 @@ fn metastable_failure_points(point_index: u32) -> Vec<CurvePoint> {
     // The interval between a device's calls that gives a tenth of the paper's load.
     let period = Span(SIMULATED_DEVICE_COUNT * 10_000_000_000 / u64::from(load)).to_command_syntax();
     // A single server with an effectively unbounded queue and no overload protection.
-    let size =
-        format!("services=1 clients=1 devices={SIMULATED_DEVICE_COUNT} keys=1 cached=600s period={period}");
+    let size = format!(
+        "services=1 clients=1 devices={SIMULATED_DEVICE_COUNT} keys=1 cache_ttl=600s request_interval={period}"
+    );
     let measures = Experiment::new(&super::LAB)
         .set(&size)
-        .set("work=33.333ms refusal=0s front_work=0s front_timeout=60s")
-        .set("retrying=devices budget=1000 backoff=1ms guard=off hedge=0s timeout=1s")
-        .set("queue=10000 stale_work_served=on deadline_not_passed=on")
-        .set(if retries { "attempts=2 deadline=2s" } else { "attempts=1 deadline=1s" })
+        .set("service_time=33.333ms shed_time=0s front_time=0s front_timeout=60s")
+        .set("retrying=devices retry_budget=1000 backoff=1ms guard=off hedge_delay=0s timeout=1s")
+        .set("queue_limit=10000 serve_expired=on no_deadline_propagation=on")
+        .set(if retries { "max_attempts=2 deadline=2s" } else { "max_attempts=1 deadline=1s" })
         .command("20s pause n2 for 10s")
         .measure(Span::secs(240), measure);
-    vec![(usize::from(!retries), f64::from(load), measures.good_late)]
+    vec![(usize::from(!retries), f64::from(load), measures.final_success_rate)]
 }
 
 // --- retries ---
@@ -133,15 +134,16 @@ const RETRY_POLICY_LABELS: &[&str] =
     &["three attempts", "three attempts, 10 % retry budget", "four attempts at each of three layers"];
 
 fn retry_amplification_points(scenario_index: u32) -> Vec<CurvePoint> {
-    let experiment = Experiment::new(&super::LAB).set("guard=off hedge=0s backoff=1ms");
+    let experiment = Experiment::new(&super::LAB).set("guard=off hedge_delay=0s backoff=1ms");
     let requests = if scenario_index < 2 {
-        let experiment = experiment.set(if scenario_index == 0 { "budget=1000" } else { "budget=10" });
+        let experiment =
+            experiment.set(if scenario_index == 0 { "retry_budget=1000" } else { "retry_budget=10" });
         let experiment = experiment.set("timeout=100ms").command("1ms crash n1");
         experiment.measure(Span::secs(60), measure).front_attempts
     } else {
         // Each layer's timeout is long enough for the layer below to use all its attempts.
         let experiment = experiment
-            .set("load=off services=1 attempts=4 budget=1000")
+            .set("load=off services=1 max_attempts=4 retry_budget=1000")
             .set("store_timeout=20ms front_timeout=400ms timeout=3s deadline=30s")
             .commands(["1ms crash n3", "2ms flush n2", "1s get c1 milk"]);
         experiment.measure(Span::secs(30), measure).store_reads
@@ -152,7 +154,7 @@ fn retry_amplification_points(scenario_index: u32) -> Vec<CurvePoint> {
 fn attempts_per_call_points(loss_rate_index: u32) -> Vec<CurvePoint> {
     let lost = 10 + 20 * (loss_rate_index % 5);
     let measures = Experiment::new(&super::LAB)
-        .set("clients=1 devices=40 timeout=400ms budget=1000 guard=off hedge=0s backoff=1ms")
+        .set("clients=1 devices=40 timeout=400ms retry_budget=1000 guard=off hedge_delay=0s backoff=1ms")
         .command(&format!("0s link c1→n1 loss {lost}%"))
         .measure(Span::secs(60), measure);
     vec![(0, f64::from(lost), measures.front_attempts)]

@@ -6,58 +6,58 @@ use super::Fact;
 pub enum Invariant {
     /// Shortly after all faults have healed and any surge has ended, at least 80 % of new calls complete before their
     /// deadline.
-    #[always("goodput", after_healing)]
-    GoodputRecovers,
+    #[always(after_healing)]
+    Goodput,
     /// The number of requests waiting at a node never exceeds its queue limit.
-    #[always("a queue has an end")]
-    QueueBounded,
+    #[always]
+    BoundedQueues,
     /// A service has at most one store read in flight for each key.
-    #[always("one read of a key")]
-    SingleFlightPerKey,
+    #[always]
+    RequestCoalescing,
     /// A service never has more store reads in flight than its bulkhead allows.
-    #[always("the bulkhead holds")]
-    BulkheadRespected,
+    #[always]
+    Bulkhead,
     /// A caller never sends more retries and hedged requests than its retry budget allows.
-    #[always("retries stay in their budget")]
-    RetriesWithinBudget,
+    #[always]
+    RetryBudget,
     /// Neither the front end nor a service starts work on a request whose deadline has passed, or that has been queued
     /// for longer than a device's deadline.
-    #[always("nobody serves who has gone")]
-    NoExpiredRequestServed,
+    #[always]
+    NoExpiredWork,
     /// Once a circuit breaker opens, it blocks calls and does not close until breaker_open_time has passed.
-    #[always("a breaker stays open")]
-    BreakerHonoursCooldown,
+    #[always]
+    BreakerStaysOpen,
     /// Most calls fail for a while, and later most succeed again.
-    #[sometimes("goodput is lost and returns")]
-    SometimesGoodputRecovery,
+    #[sometimes]
+    GoodputCollapsesAndRecovers,
     /// A node sheds a request because its queue is full or the request could not meet its deadline.
-    #[sometimes("a request is turned away", when = Fact::TurnedAway { .. })]
-    SometimesLoadShedding,
+    #[sometimes(when = Fact::Shed { .. })]
+    RequestShed,
     /// A node drops a queued request because it can no longer meet its deadline.
-    #[sometimes("a request is passed over", when = Fact::ExpiredRequestDropped)]
-    SometimesExpiredRequestDrop,
+    #[sometimes(when = Fact::Expired)]
+    QueuedRequestExpires,
     /// A call succeeds on a retry.
-    #[sometimes("a retry is answered", when = Fact::Helped { hedged: false, .. })]
-    SometimesSuccessfulRetry,
+    #[sometimes(when = Fact::AttemptSucceeded { hedged: false, .. })]
+    RetrySucceeds,
     /// A hedged request gets its response before the original request does.
-    #[sometimes("a hedge is answered first", when = Fact::Helped { hedged: true, .. })]
-    SometimesHedgedRequestWins,
+    #[sometimes(when = Fact::AttemptSucceeded { hedged: true, .. })]
+    HedgedRequestWins,
     /// A caller skips a retry because its retry budget is exhausted.
-    #[sometimes("there is no budget for a retry", when = Fact::RetryBudgetExhausted)]
-    SometimesRetryBudgetExhausted,
+    #[sometimes(when = Fact::BudgetExhausted)]
+    RetryBudgetRunsOut,
     /// A circuit breaker opens after repeated failures.
-    #[sometimes("a breaker opens", when = Fact::Breaker { open: true, .. })]
-    SometimesBreakerOpens,
+    #[sometimes(when = Fact::Breaker { open: true, .. })]
+    CircuitBreakerOpens,
     /// A circuit breaker closes again after a call succeeds.
-    #[sometimes("a breaker closes", when = Fact::Breaker { open: false, .. })]
-    SometimesBreakerCloses,
+    #[sometimes(when = Fact::Breaker { open: false, .. })]
+    CircuitBreakerCloses,
     /// Several cache misses for the same key share one read from the store.
-    #[sometimes("several wait for one read", when = Fact::Shares { .. })]
-    SometimesCacheMissCoalescing,
+    #[sometimes(when = Fact::Coalesced { .. })]
+    CacheMissesCoalesced,
     /// A service loses its cache because of a restart or a flush.
-    #[sometimes("a cache is lost")]
-    SometimesCacheLoss,
+    #[sometimes]
+    CacheLosesContents,
     /// Devices reconnect after the front end restarts.
-    #[sometimes("devices connect again", when = Fact::DevicesReconnecting)]
-    SometimesDeviceReconnection,
+    #[sometimes(when = Fact::Reconnects)]
+    DevicesReconnect,
 }

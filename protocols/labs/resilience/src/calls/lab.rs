@@ -34,7 +34,10 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 /// Returns the kinds of fault that the lab claims to tolerate, which are also the ones injected at random. They are the standard
 /// set without disk faults, plus load surges and cache flushes.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
-    let commands = [FaultClass::Verb("surge c1 16x 2s"), FaultClass::Verb("flush {node}")];
+    let commands = [
+        FaultClass::Verb { text: "surge c1 16x 2s", stream: 0x47d5_17ff_06f8_4249 },
+        FaultClass::Verb { text: "flush {node}", stream: 0x3343_cff5_b19b_be5f },
+    ];
     ToleratedFaults::standard().without_disk_faults().with(&commands)
 }
 
@@ -49,17 +52,17 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let mut claims = Vec::new();
     if settings.can_handle_normal_load() {
         claims.push(GuaranteeClaim::liveness(settings.max_response_time_after_healing(), false, faults));
-        claims.push(always(Invariant::GoodputRecovers));
+        claims.push(always(Invariant::Goodput));
     }
-    claims.extend([Invariant::RetriesWithinBudget, Invariant::NoExpiredRequestServed].map(always));
-    let has_breakers = settings.guard == OverloadGuardKind::CircuitBreaker;
-    claims.extend(has_breakers.then(|| always(Invariant::BreakerHonoursCooldown)));
+    claims.extend([Invariant::RetryBudget, Invariant::NoExpiredWork].map(always));
+    let has_breakers = settings.guard == OverloadGuardKind::Breaker;
+    claims.extend(has_breakers.then(|| always(Invariant::BreakerStaysOpen)));
     claims
 }
 
 /// The inequalities between settings that the claim of `guarantee` needs.
 pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
-    if ["progress", Invariant::GoodputRecovers.name()].contains(&guarantee) {
+    if ["progress", Invariant::Goodput.name()].contains(&guarantee) {
         settings.load_relations().to_vec()
     } else {
         Vec::new()

@@ -12,9 +12,9 @@ sim::measures! {
     /// Calls per second that completed before their deadline.
     goodput in "1/s" = trace.count_operations_with_outcome(OperationOutcome::Ok) / end.seconds();
     /// The percentage of finished calls that completed before their deadline.
-    good in "%" = call_success_percent(trace, Time::ZERO);
+    success_rate in "%" = call_success_percent(trace, Time::ZERO);
     /// The success rate of calls that started in the last quarter of the run.
-    good_late in "%" = call_success_percent(trace, Time(end.0 / 4 * 3));
+    final_success_rate in "%" = call_success_percent(trace, Time(end.0 / 4 * 3));
     /// The median latency of calls. A call that failed counts as waiting until the end of the run.
     latency_p50 in "ms" = percentile_ms(&latencies, 500);
     /// The 99th percentile latency of calls. A call that failed counts as waiting until the end of the run.
@@ -22,7 +22,7 @@ sim::measures! {
     /// The 99.9th percentile latency of calls. A call that failed counts as waiting until the end of the run.
     latency_p999 in "ms" = percentile_ms(&latencies, 999);
     /// The percentage of time that the services were busy, whether or not their work was useful.
-    busy in "%" = service_utilisation_percent(trace, end);
+    utilisation in "%" = service_utilisation_percent(trace, end);
     /// Requests from devices to the front end, per call.
     front_attempts = mean_requests_per_client_call(trace, ActorId::is_client);
     /// Requests from the front end to services, per call.
@@ -82,9 +82,9 @@ fn service_utilisation_percent(trace: &Trace, end: Time) -> f64 {
 sim::plots! {
     /// Calls per second that devices started, that completed in time and that failed.
     "goodput": "Goodput" in "1/s" {
-        "asked" => PlottedQuantity::RequestRate,
-        "answered in time" => PlottedQuantity::SuccessRate,
-        "given up" => PlottedQuantity::FailureRate,
+        "started" => PlottedQuantity::RequestRate,
+        "completed in time" => PlottedQuantity::SuccessRate,
+        "failed" => PlottedQuantity::FailureRate,
     }
 
     /// The median and 99th percentile latency of successful calls.

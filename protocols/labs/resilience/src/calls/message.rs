@@ -74,8 +74,7 @@ pub enum Message {
     #[says("reconnect")]
     #[detail("the front end has restarted, so clients must reconnect")]
     #[routine]
-    #[named("hello")]
-    ReconnectRequired,
+    Hello,
 }
 
 #[cfg(test)]

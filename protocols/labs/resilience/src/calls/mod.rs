@@ -84,13 +84,11 @@ impl Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// The node has finished one time slice of work on the request that it is serving.
-    #[named("next")]
-    WorkSliceDone,
+    Next,
     /// It is time for one of the client's simulated devices to make its next call. Holds the device's index, from 0.
     #[load]
-    Tick(u16),
+    NextCall(u16),
     /// A load surge ends.
-    #[named("calm")]
     SurgeEnd,
     /// The latest attempt of the call with this ID has timed out.
     Attempt(u64),
@@ -99,7 +97,7 @@ pub enum Timer {
     /// The call with this ID has waited long enough to send a hedged request: a duplicate to a second callee.
     Hedge(u64),
     /// The call with this ID has reached its overall deadline.
-    Due(u64),
+    Deadline(u64),
 }
 
 #[sim::protocol(standard_layout, relations = lab::relations, nodes = settings.services + 2, mesh = false, parse_verb = parse_command)]

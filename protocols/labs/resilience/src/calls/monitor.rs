@@ -44,9 +44,9 @@ impl sim::Monitor<OverloadLab> for Monitor {
             front_end_queue_limit: Tier::FrontEnd.request_processing_config(settings).limit,
             service_queue_limit: Tier::Service.request_processing_config(settings).limit,
             goodput_recovery_time: settings.goodput_recovery_time(),
-            breaker_cooldown: settings.open_for,
+            breaker_cooldown: settings.breaker_open_time,
             end_to_end_call_deadline: settings.deadline,
-            retry_budget_percent: settings.budget,
+            retry_budget_percent: settings.retry_budget,
             ..Self::default()
         }
     }
@@ -65,21 +65,21 @@ impl sim::Monitor<OverloadLab> for Monitor {
         let MonitorEvent::Fact(fact) = happening else { return };
         Invariant::report_coverage(fact, report);
         match fact {
-            Fact::Answered { took } => self.on_call_ended(at, *took, true, report),
+            Fact::ResponseReceived { took } => self.on_call_ended(at, *took, true, report),
             Fact::GaveUp { took, .. } => self.on_call_ended(at, *took, false, report),
             Fact::Queue { waiting, held } if let Some(node) = state.and_then(Actor::node) => {
                 self.check_queueing_limits(id, node, waiting + held, report);
             }
             Fact::Fetches { .. } => check_concurrent_store_reads(id, state, report),
-            Fact::Retries { .. } | Fact::HedgedRequestSent => self.check_retry_budget(id, state, report),
+            Fact::Retries { .. } | Fact::Hedges => self.check_retry_budget(id, state, report),
             Fact::ServedLate { whom } => {
                 let sentence = format!("{id} served a request from {whom} after its deadline had passed");
-                report.violation(Invariant::NoExpiredRequestServed, sentence);
+                report.violation(Invariant::NoExpiredWork, sentence);
                 report.concerns(&(id, whom));
             }
             Fact::Breaker { target, open } => self.on_breaker_change(id, *target, *open, report),
-            Fact::CacheEmptied => {
-                report.goal_reached_if(at > Time::ZERO, Invariant::SometimesCacheLoss);
+            Fact::CacheEmpty => {
+                report.goal_reached_if(at > Time::ZERO, Invariant::CacheLosesContents);
                 self.record_surge_or_cache_flush(at);
             }
             Fact::Surge { times } => {
@@ -107,7 +107,7 @@ impl Monitor {
             Tier::Service => self.service_queue_limit,
             Tier::Store => return,
         };
-        report.violation_if(backlog > limit, Invariant::QueueBounded, || {
+        report.violation_if(backlog > limit, Invariant::BoundedQueues, || {
             format!("{backlog} requests are waiting at {id}, which is more than its queue limit")
         });
         report.concerns(&id);
@@ -120,7 +120,7 @@ impl Monitor {
                 "{id} served a request from {sender} that had been queued for {waited}, after the \
                  device had given up"
             );
-            report.violation(Invariant::NoExpiredRequestServed, sentence);
+            report.violation(Invariant::NoExpiredWork, sentence);
             report.concerns(&(id, sender));
         }
     }
@@ -132,7 +132,7 @@ impl Monitor {
         let retries = caller.retry_budget().retry_count();
         let allowed =
             INITIAL_RETRIES_IN_BUDGET + caller.started_call_count() * self.retry_budget_percent / 100;
-        report.violation_if(retries > allowed, Invariant::RetriesWithinBudget, || {
+        report.violation_if(retries > allowed, Invariant::RetryBudget, || {
             format!("{who} made {retries} retries, more than its retry budget allows")
         });
         report.concerns(&who);
@@ -143,7 +143,7 @@ impl Monitor {
             self.breaker_opened_at.insert((id, target), report.actor_monotonic_time());
         } else if let Some(opened) = self.breaker_opened_at.remove(&(id, target)) {
             let (after, expected) = (report.actor_monotonic_time().since(opened), self.breaker_cooldown);
-            report.violation_if(after < expected, Invariant::BreakerHonoursCooldown, || {
+            report.violation_if(after < expected, Invariant::BreakerStaysOpen, || {
                 let after = after.rounded();
                 format!("{id}'s circuit breaker for {target} closed after only {after}, but should have stayed open for {expected}")
             });
@@ -170,7 +170,7 @@ impl Monitor {
             self.has_goodput_collapsed = true;
         } else if self.has_goodput_collapsed && !is_below(90) {
             self.has_goodput_collapsed = false;
-            report.goal_reached(Invariant::SometimesGoodputRecovery);
+            report.goal_reached(Invariant::GoodputCollapsesAndRecovers);
         }
         let Some(since) = self.undisturbed_since() else { return };
         if !self.surging_clients.is_empty() || since + self.goodput_recovery_time + latency > at {
@@ -181,7 +181,7 @@ impl Monitor {
             let (calls, ago) = (self.post_recovery_outcomes.describe_successes(), at.since(since).rounded());
             let sentence =
                 format!("{calls} calls completed in time, although the last fault or surge ended {ago} ago");
-            report.violation(Invariant::GoodputRecovers, sentence);
+            report.violation(Invariant::Goodput, sentence);
         }
     }
 }
@@ -193,11 +193,11 @@ fn check_concurrent_store_reads(actor_id: ActorId, state: Option<&Actor>, report
     let (calls, mut seen) = (node.outbound_calls(), SortedSet::new());
     if let Some(twice) = calls.open_call_keys().find(|key| !seen.insert(*key)) {
         let sentence = format!("{actor_id} has two store reads of {twice} in flight at once");
-        report.violation(Invariant::SingleFlightPerKey, sentence);
+        report.violation(Invariant::RequestCoalescing, sentence);
         report.concerns(&(actor_id, twice));
     }
     let reads = calls.open_call_count();
-    report.violation_if(reads > node.bulkhead_limit(), Invariant::BulkheadRespected, || {
+    report.violation_if(reads > node.bulkhead_limit(), Invariant::Bulkhead, || {
         format!("{actor_id} has {reads} store reads in flight, more than its bulkhead allows")
     });
     report.concerns(&actor_id);

@@ -21,12 +21,12 @@ impl Tier {
 
     /// The processing costs and queueing policy of this tier.
     pub fn request_processing_config(self, settings: &Settings) -> RequestProcessingConfig {
-        let (queue, order) = (settings.queue, settings.order);
+        let (queue, order) = (settings.queue_limit, settings.order);
         let (work, refusal, limit, order) = match self {
-            Tier::FrontEnd => (settings.front_work, Span::ZERO, queue.saturating_mul(4), order),
-            Tier::Service => (settings.work, settings.refusal, queue, order),
+            Tier::FrontEnd => (settings.front_time, Span::ZERO, queue.saturating_mul(4), order),
+            Tier::Service => (settings.service_time, settings.shed_time, queue, order),
             // The store models an off-the-shelf product: it serves in arrival order and ignores deadlines.
-            Tier::Store => (settings.store_work, Span::ZERO, STORE_QUEUE_LIMIT, QueueDiscipline::Fifo),
+            Tier::Store => (settings.store_time, Span::ZERO, STORE_QUEUE_LIMIT, QueueDiscipline::Fifo),
         };
         RequestProcessingConfig { work, refusal, limit, looks: self != Tier::Store, order }
     }
@@ -54,12 +54,12 @@ impl Node {
         context.report_fact(Fact::Serves { part: tier });
         let (request_processor, cache) = Default::default();
         let outbound_calls = OutboundCallManager::new(recovery);
-        let &Settings { fetches: bulkhead_limit, clients, .. } = context.settings();
+        let &Settings { bulkhead: bulkhead_limit, clients, .. } = context.settings();
         let mut node = Self { tier, request_processor, outbound_calls, cache, bulkhead_limit };
         match (tier, recovery.starts) {
             (Tier::Service, 0) => node.warm_cache(context),
-            (Tier::Service, _) => context.report_fact(Fact::CacheEmptied),
-            (Tier::FrontEnd, 1..) => context.broadcast(client_ids(clients), &Message::ReconnectRequired),
+            (Tier::Service, _) => context.report_fact(Fact::CacheEmpty),
+            (Tier::FrontEnd, 1..) => context.broadcast(client_ids(clients), &Message::Hello),
             _ => {}
         }
         node
@@ -69,11 +69,11 @@ impl Node {
     fn warm_cache(&mut self, context: &mut Context<'_>) {
         let mut draw = context.new_rng();
         for key in (0..context.settings().keys).map(ItemKey) {
-            let ttl = context.settings().apply_jitter(context.settings().cached, &mut draw);
+            let ttl = context.settings().apply_jitter(context.settings().cache_ttl, &mut draw);
             let past =
                 if context.settings().potholes.no_jitter { 0 } else { draw.random_range(0..ttl.0.max(1)) };
             self.cache.insert(key, context.monotonic_time() + Span(ttl.0 - past.min(ttl.0)));
-            context.report_fact(Fact::Keeps { key, size: self.cache.cached_key_count() });
+            context.report_fact(Fact::Cached { key, size: self.cache.cached_key_count() });
         }
     }
 
@@ -132,13 +132,13 @@ impl Node {
             Message::Reply { call, attempt, key, answer } => {
                 // A response that is too late for its call can still fill the cache, unless coalescing is off.
                 let fills_cache = answer == ResponseStatus::Ok && self.tier == Tier::Service;
-                if fills_cache && !context.settings().potholes.cold_cache_open {
+                if fills_cache && !context.settings().potholes.cache_stampede {
                     self.fill_cache(key, context);
                 }
                 let done = self.outbound_calls.on_reply(from, call, attempt, answer, context);
                 self.on_call_finished(done, context);
             }
-            Message::ReconnectRequired => {}
+            Message::Hello => {}
         }
         self.serve_next_request(context);
     }
@@ -146,7 +146,7 @@ impl Node {
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context<'_>) {
         let mut done = None;
         match timer {
-            Timer::WorkSliceDone => {
+            Timer::Next => {
                 if let Some(job) = self.request_processor.on_work_slice_done(context) {
                     self.on_request_processed(job, context);
                 }
@@ -154,8 +154,8 @@ impl Node {
             Timer::Attempt(call) => done = self.outbound_calls.on_attempt_timeout(call, context),
             Timer::Hedge(call) => self.outbound_calls.on_hedge_timer(call, context),
             Timer::Retry(call) => done = self.outbound_calls.on_backoff_elapsed(call, context),
-            Timer::Due(call) => done = self.outbound_calls.on_deadline(call, context),
-            Timer::Tick(_) | Timer::SurgeEnd => {}
+            Timer::Deadline(call) => done = self.outbound_calls.on_deadline(call, context),
+            Timer::NextCall(_) | Timer::SurgeEnd => {}
         }
         self.on_call_finished(done, context);
         self.serve_next_request(context);
@@ -169,7 +169,7 @@ impl Node {
             return context.note_decision(|| reason.to_owned());
         }
         self.cache.flush();
-        context.report_fact(Fact::CacheEmptied);
+        context.report_fact(Fact::CacheEmpty);
     }
 
     /// Starts processing the next queued request, unless the node is already processing one. Then records any change in its
@@ -196,8 +196,8 @@ impl Node {
                 context.rule("cache", || format!("finds {key} in its cache"));
                 job.reply(ResponseStatus::Ok, context);
             }
-            Tier::Service if context.settings().potholes.cold_cache_open => {
-                let bulkhead = context.settings().fetches;
+            Tier::Service if context.settings().potholes.cache_stampede => {
+                let bulkhead = context.settings().bulkhead;
                 context.rule("cache", || {
                     let count = self.outbound_calls.open_call_count();
                     let reason = if self.outbound_calls.open_call_keys().any(|other| other == key) {
@@ -221,9 +221,9 @@ impl Node {
                     context.rule("cache", || {
                         format!("misses {key} and waits for the read that another request began")
                     });
-                    context.report_fact(Fact::Shares { key });
+                    context.report_fact(Fact::Coalesced { key });
                 } else {
-                    let bulkhead = context.settings().fetches;
+                    let bulkhead = context.settings().bulkhead;
                     context.rule("cache", || format!("misses {key} and needs a store read, with {} in flight and a bulkhead of {bulkhead}", self.outbound_calls.open_call_count()));
                 }
                 self.start_store_reads(context);
@@ -245,8 +245,8 @@ impl Node {
     /// Starts store reads for the keys that missed the cache, oldest first, until the limit on concurrent reads (the bulkhead) is
     /// reached.
     fn start_store_reads(&mut self, context: &mut Context<'_>) {
-        self.bulkhead_limit = self.bulkhead_limit.max(context.settings().fetches);
-        while self.outbound_calls.open_call_count() < context.settings().fetches {
+        self.bulkhead_limit = self.bulkhead_limit.max(context.settings().bulkhead);
+        while self.outbound_calls.open_call_count() < context.settings().bulkhead {
             let Some(key) = self.cache.pop_key_awaiting_store_read() else { break };
             let settings = context.settings();
             let time = settings.store_timeout * u64::from(settings.max_attempts_for(context.me()));
@@ -292,11 +292,11 @@ impl Node {
 
     fn fill_cache(&mut self, key: ItemKey, context: &mut Context<'_>) {
         let mut draw = context.new_rng();
-        let ttl = context.settings().apply_jitter(context.settings().cached, &mut draw);
+        let ttl = context.settings().apply_jitter(context.settings().cache_ttl, &mut draw);
         self.cache.insert(key, context.monotonic_time() + ttl);
         context.rule("fill", || format!("caches {key} for {}", ttl.rounded()));
         context.concerns(&key);
-        context.report_fact(Fact::Keeps { key, size: self.cache.cached_key_count() });
+        context.report_fact(Fact::Cached { key, size: self.cache.cached_key_count() });
     }
 }
 

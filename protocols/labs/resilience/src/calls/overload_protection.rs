@@ -33,9 +33,11 @@ impl Default for RetryBudget {
 impl RetryBudget {
     /// Credits the fraction of a retry that one call earns, up to the bucket's capacity.
     pub fn earn_credit_for_call(&mut self, settings: &Settings) {
-        let capacity = (INITIAL_RETRIES_IN_BUDGET * 100).max(settings.budget * MAX_CALLS_OF_RETRY_CREDIT);
-        self.available_retry_hundredths = (self.available_retry_hundredths + settings.budget).min(capacity);
-        self.total_earned_retry_hundredths += settings.budget;
+        let capacity =
+            (INITIAL_RETRIES_IN_BUDGET * 100).max(settings.retry_budget * MAX_CALLS_OF_RETRY_CREDIT);
+        self.available_retry_hundredths =
+            (self.available_retry_hundredths + settings.retry_budget).min(capacity);
+        self.total_earned_retry_hundredths += settings.retry_budget;
     }
 
     /// Spends one retry. Returns false if the budget is exhausted.
@@ -154,19 +156,19 @@ impl CalleeOverloadGuard {
     /// [`CalleeOverloadGuard::record_outcome`].
     pub fn try_admit(&mut self, now: Time, settings: &Settings, rng: &mut KeyedRng) -> Option<u32> {
         let is_admitted = match settings.effective_overload_guard() {
-            OverloadGuardKind::Unguarded => true,
-            OverloadGuardKind::AdaptiveThrottle => {
+            OverloadGuardKind::Off => true,
+            OverloadGuardKind::Throttle => {
                 let refused = rng.chance_in_basis_points(self.throttle_basis_points());
                 if refused {
                     self.count_finished_request(settings);
                 }
                 !refused
             }
-            OverloadGuardKind::CircuitBreaker => match self.breaker_state {
+            OverloadGuardKind::Breaker => match self.breaker_state {
                 BreakerState::Closed => true,
                 BreakerState::Open(until) | BreakerState::Probing(until) if now < until => false,
                 _ => {
-                    self.set_breaker_state(BreakerState::Probing(now + settings.open_for));
+                    self.set_breaker_state(BreakerState::Probing(now + settings.breaker_open_time));
                     true
                 }
             },
@@ -177,7 +179,7 @@ impl CalleeOverloadGuard {
     /// Counts a request that was answered, timed out or was blocked, for the adaptive throttle. A request in flight does not
     /// count yet, because it would look like a rejection.
     pub(super) fn count_finished_request(&mut self, settings: &Settings) {
-        if settings.effective_overload_guard() != OverloadGuardKind::AdaptiveThrottle {
+        if settings.effective_overload_guard() != OverloadGuardKind::Throttle {
             return;
         }
         self.throttle_request_count += 1;
@@ -243,14 +245,14 @@ impl CalleeOverloadGuard {
         if generation.is_some() {
             self.count_finished_request(settings);
         }
-        if settings.effective_overload_guard() != OverloadGuardKind::CircuitBreaker {
+        if settings.effective_overload_guard() != OverloadGuardKind::Breaker {
             self.breaker_state = BreakerState::Closed;
             return BreakerTransition::Unchanged;
         }
-        if generation != Some(self.breaker_generation) && !settings.potholes.stragglers_close {
+        if generation != Some(self.breaker_generation) && !settings.potholes.late_response_closes {
             return BreakerTransition::Unchanged;
         }
-        let open = BreakerState::Open(now + settings.open_for);
+        let open = BreakerState::Open(now + settings.breaker_open_time);
         let (state, transition) = match (self.breaker_state, is_success) {
             (BreakerState::Closed, _) => {
                 let (failures, count) = self.breaker_window_after_outcome(is_success);
@@ -309,7 +311,7 @@ mod tests {
 
     #[test]
     fn a_breaker_opens_probes_and_closes() {
-        let settings = settings(&["open_for=500ms"]);
+        let settings = settings(&["breaker_open_time=500ms"]);
         let mut draw = KeyedRng::new(1, RandomPurpose::ProtocolChoice, 0, 0, 0);
         let mut gate = CalleeOverloadGuard::default();
         let before = gate.try_admit(at(0), &settings, &mut draw);
@@ -345,7 +347,7 @@ mod tests {
         for now in [100, 600] {
             assert!(!closed_by(&[], |before| before, now));
             assert!(!closed_by(&[], |_| None, now));
-            assert!(closed_by(&["stragglers_close=on"], |before| before, now));
+            assert!(closed_by(&["late_response_closes=on"], |before| before, now));
         }
     }
 

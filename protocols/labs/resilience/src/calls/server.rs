@@ -131,7 +131,7 @@ impl RequestProcessor {
             let next = if is_fifo { self.queue.pop_front() } else { self.queue.pop_back() };
             let Some(job) = next else { return };
             if !should_serve_given_deadline(&job, Span::ZERO, policy, context) {
-                context.report_fact(Fact::ExpiredRequestDropped);
+                context.report_fact(Fact::Expired);
                 context.rule("serve", || format!("drops {job} because it can no longer meet its deadline"));
                 job.reply(ResponseStatus::DeadlineExceeded, context);
                 continue;
@@ -141,7 +141,7 @@ impl RequestProcessor {
             }
             let now = context.monotonic_time();
             self.queueing_delay = now.since(job.arrived);
-            let is_assumed = context.settings().potholes.deadline_not_passed;
+            let is_assumed = context.settings().potholes.no_deadline_propagation;
             let (limit, timeout) =
                 (context.settings().deadline, context.settings().attempt_timeout(job.from));
             context.rule("serve", || {
@@ -179,7 +179,7 @@ impl RequestProcessor {
         let slice = left.min(WORK_SLICE_DURATION);
         self.current_request_with_work_left = Some((job, left - slice));
         context.simulate_processing_time(slice);
-        context.set_timer(Timer::WorkSliceDone, Span::ZERO);
+        context.set_timer(Timer::Next, Span::ZERO);
     }
 
     /// Handles the end of a time slice, which is up to [`WORK_SLICE_DURATION`] of processing on the current request. Returns the
@@ -212,7 +212,7 @@ impl RequestProcessor {
 }
 
 /// Returns true if `request` can wait for `expected_wait` and still be processed before its deadline. Always returns true if the node ignores
-/// deadlines, by design or because of the `stale_work_served` bug.
+/// deadlines, by design or because of the `serve_expired` bug.
 fn should_serve_given_deadline(
     request: &ReceivedRequest,
     expected_wait: Span,
@@ -221,12 +221,12 @@ fn should_serve_given_deadline(
 ) -> bool {
     let left = request.time_left(context);
     let is_in_time = left > Span::ZERO && left >= expected_wait + policy.work;
-    !policy.looks || context.settings().potholes.stale_work_served || is_in_time
+    !policy.looks || context.settings().potholes.serve_expired || is_in_time
 }
 
 fn shed_request(job: &ReceivedRequest, policy: &RequestProcessingConfig, context: &mut Context<'_>) {
     context.simulate_processing_time(policy.refusal);
-    context.report_fact(Fact::TurnedAway { whom: job.from });
+    context.report_fact(Fact::Shed { whom: job.from });
     job.reply(ResponseStatus::Overloaded, context);
 }
 

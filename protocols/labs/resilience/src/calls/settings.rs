@@ -18,7 +18,7 @@ pub struct Settings {
     pub devices: u16,
     /// The mean time between one device's calls.
     #[span(3s, 50ms..=600s)]
-    pub period: Span,
+    pub request_interval: Span,
     /// The number of different items that devices can request.
     #[count(8, 1..=64, "keys")]
     pub keys: u16,
@@ -37,7 +37,7 @@ pub struct Settings {
     /// The maximum number of attempts per call, at each layer that retries.
     #[count(3, 1..=10, "attempts")]
     #[live]
-    pub attempts: u32,
+    pub max_attempts: u32,
     /// Which layers retry: “everywhere” retries at every layer, so attempts multiply, and “devices” retries only at the
     /// devices.
     #[choice]
@@ -45,7 +45,7 @@ pub struct Settings {
     /// The retries and hedged requests that a caller may send, as a percentage of its calls. It starts with five, and can
     /// save up that many or what 20 calls earn, whichever is more.
     #[count(10, 0..=1000, "%")]
-    pub budget: u64,
+    pub retry_budget: u64,
     /// The backoff before the first retry. It doubles with each further retry, and the caller waits for a random part of it.
     #[span(50ms, 1ms..=10s)]
     pub backoff: Span,
@@ -56,7 +56,7 @@ pub struct Settings {
     /// Zero disables hedging.
     #[span(250ms, 0s..=10s)]
     #[live]
-    pub hedge: Span,
+    pub hedge_delay: Span,
     /// How callers stop calling a failing node: “breaker” uses a circuit breaker, “throttle” uses adaptive client-side
     /// throttling, and “off” uses neither.
     // [`Settings::effective_overload_guard`] gives the protection that is actually in effect.
@@ -64,10 +64,10 @@ pub struct Settings {
     pub guard: OverloadGuardKind,
     /// How long a circuit breaker stays open before it lets a trial call through.
     #[span(500ms, 10ms..=60s)]
-    pub open_for: Span,
+    pub breaker_open_time: Span,
     /// How many requests may wait at a service before it sheds load. The front end allows four times as many.
     #[count(256, 1..=10000, "requests")]
-    pub queue: u32,
+    pub queue_limit: u32,
     /// Which queued request is served next: “fifo” serves the oldest, and “lifo” serves the newest, which has the most
     /// time left.
     #[choice]
@@ -76,22 +76,22 @@ pub struct Settings {
     /// The maximum number of store reads that a service may have in flight.
     #[count(2, 1..=100, "reads")]
     #[live]
-    pub fetches: u32,
+    pub bulkhead: u32,
     /// How long a value stays in the cache, on average.
     #[span(12s, 10ms..=600s)]
-    pub cached: Span,
+    pub cache_ttl: Span,
     /// The processing time per request at the front end.
     #[span(2ms, 0s..=1s)]
-    pub front_work: Span,
+    pub front_time: Span,
     /// The processing time per request at a service.
     #[span(50ms, 0s..=1s)]
-    pub work: Span,
+    pub service_time: Span,
     /// The processing time that a service spends on shedding a request.
     #[span(10ms, 0s..=1s)]
-    pub refusal: Span,
+    pub shed_time: Span,
     /// The processing time per read at the store.
     #[span(100ms, 0s..=1s)]
-    pub store_work: Span,
+    pub store_time: Span,
     #[common(5ms)]
     pub latency_min: Span,
     #[common(15ms)]
@@ -105,23 +105,18 @@ pub struct Settings {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum RetryingLayers {
-    #[named("everywhere")]
-    AllLayers,
-    #[named("devices")]
-    DevicesOnly,
+    Everywhere,
+    Devices,
 }
 
 /// How a caller stops sending requests to a failing node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum OverloadGuardKind {
     /// A circuit breaker, which blocks calls for a while after many failures.
-    #[named("breaker")]
-    CircuitBreaker,
+    Breaker,
     /// Adaptive client-side throttling, which drops more calls as more of them fail.
-    #[named("throttle")]
-    AdaptiveThrottle,
-    #[named("off")]
-    Unguarded,
+    Throttle,
+    Off,
 }
 
 /// The queue discipline: which waiting request is served next.
@@ -138,24 +133,24 @@ pub enum QueueDiscipline {
 pub struct Potholes {
     /// Every layer retries until it succeeds or runs out of attempts or time, and no circuit breaker opens. This looks
     /// harmless until there is a trigger, such as both services slowing down for two seconds.
-    #[breaks("Retry without a budget", GoodputRecovers, "progress", RetriesWithinBudget)]
+    #[breaks("Retry without a budget", Goodput, "progress", RetryBudget)]
     pub retry_without_budget: bool,
     /// Backoffs, reconnections, request intervals and cache expiry are not randomised, so callers act in lockstep.
-    #[breaks("No jitter", GoodputRecovers, "progress")]
+    #[breaks("No jitter", Goodput, "progress")]
     pub no_jitter: bool,
     /// Callers do not pass their remaining time downstream, so nodes keep working on calls that have already failed.
-    #[breaks("No deadline propagation", GoodputRecovers, "progress", NoExpiredRequestServed)]
-    pub deadline_not_passed: bool,
+    #[breaks("No deadline propagation", Goodput, "progress", NoExpiredWork)]
+    pub no_deadline_propagation: bool,
     /// Nodes ignore deadlines and serve queued requests whose callers have already given up.
-    #[breaks("Serve expired requests", GoodputRecovers, "progress", NoExpiredRequestServed)]
-    pub stale_work_served: bool,
+    #[breaks("Serve expired requests", Goodput, "progress", NoExpiredWork)]
+    pub serve_expired: bool,
     /// Every cache miss reads from the store at once, with no request coalescing and no bulkhead.
-    #[breaks("Cache stampede", GoodputRecovers, "progress", SingleFlightPerKey, BulkheadRespected)]
-    pub cold_cache_open: bool,
+    #[breaks("Cache stampede", Goodput, "progress", RequestCoalescing, Bulkhead)]
+    pub cache_stampede: bool,
     /// An open circuit breaker closes on any successful response, even a late response to a request sent before it
     /// opened.
-    #[breaks("Late response closes the breaker", BreakerHonoursCooldown)]
-    pub stragglers_close: bool,
+    #[breaks("Late response closes the breaker", BreakerStaysOpen)]
+    pub late_response_closes: bool,
 }
 
 /// The node ID of the front end, which is the only node that clients call.
@@ -197,7 +192,7 @@ impl Settings {
     /// Returns the maximum number of attempts, including the first, that `caller` makes per call. If the settings let only
     /// clients retry, it is 1 for every node.
     pub fn max_attempts_for(&self, caller: ActorId) -> u32 {
-        if self.retrying == RetryingLayers::DevicesOnly && caller.is_node() { 1 } else { self.attempts }
+        if self.retrying == RetryingLayers::Devices && caller.is_node() { 1 } else { self.max_attempts }
     }
 
     /// Returns how long `caller` waits for the response to one attempt. Clients, the front end and services each have their own
@@ -213,7 +208,7 @@ impl Settings {
     /// Returns the overload protection that callers actually use: the `guard` setting, or none if the `retry_without_budget` bug
     /// is injected. The lab's guarantees still follow the `guard` setting, so that the bug shows up as a violation.
     pub fn effective_overload_guard(&self) -> OverloadGuardKind {
-        if self.potholes.retry_without_budget { OverloadGuardKind::Unguarded } else { self.guard }
+        if self.potholes.retry_without_budget { OverloadGuardKind::Off } else { self.guard }
     }
 
     /// Adds jitter to `wait`, so that callers do not act in lockstep: uniform between 0.5 and 1.5 times `wait`.
@@ -221,7 +216,7 @@ impl Settings {
         if self.potholes.no_jitter { wait } else { Span(wait.0 / 2 + rng.random_range(0..=wait.0)) }
     }
 
-    /// The backoff after `attempts` attempts, with full jitter: uniform between zero and the capped exponential backoff.
+    /// The backoff after `max_attempts` attempts, with full jitter: uniform between zero and the capped exponential backoff.
     pub fn jittered_backoff(&self, attempts: u32, rng: &mut KeyedRng) -> Span {
         let doubled = self.backoff * (1 << attempts.saturating_sub(1).min(20));
         let ceiling = doubled.min(self.backoff_max);
@@ -231,13 +226,17 @@ impl Settings {
     /// Returns how long one of a client's simulated end-user devices waits before it reconnects. The delay is uniformly random
     /// between zero and the mean time between a device's calls. The `no_jitter` bug makes it a fixed backoff instead.
     pub fn reconnect_delay(&self, rng: &mut KeyedRng) -> Span {
-        if self.potholes.no_jitter { self.backoff } else { Span(rng.random_range(0..=self.period.0)) }
+        if self.potholes.no_jitter {
+            self.backoff
+        } else {
+            Span(rng.random_range(0..=self.request_interval.0))
+        }
     }
 
     /// The total offered load, in thousandths of a request per second.
     pub fn offered_requests_per_kilosecond(&self) -> u64 {
         let devices = u64::from(self.clients) * u64::from(self.devices);
-        devices * 1_000_000_000_000 / self.period.0.max(1)
+        devices * 1_000_000_000_000 / self.request_interval.0.max(1)
     }
 
     /// Whether the system has enough capacity for its load when there are no faults. The lab guarantees goodput (calls that
@@ -251,51 +250,51 @@ impl Settings {
     /// because it too recovers slowly at such low request rates.
     pub fn can_handle_normal_load(&self) -> bool {
         self.load
-            && self.guard == OverloadGuardKind::CircuitBreaker
+            && self.guard == OverloadGuardKind::Breaker
             && self.offered_requests_per_kilosecond() > 0
             && self.deadline.max(self.store_timeout) <= Span::secs(2)
             && self.keys <= 16
-            && self.budget <= 20
-            && self.queue >= 32
+            && self.retry_budget <= 20
+            && self.queue_limit >= 32
             && self.load_relations().iter().all(Relation::holds)
     }
 
     pub(super) fn load_relations(&self) -> [Relation; 9] {
         let busy = |work: Span, asked: u64| (work.0 / 1_000).saturating_mul(asked) / 1_000_000; // thousandths
         let services = u64::from(self.services);
-        let expiry_rate = u64::from(self.keys) * services * 1_000_000_000_000 / self.cached.0.max(1);
+        let expiry_rate = u64::from(self.keys) * services * 1_000_000_000_000 / self.cache_ttl.0.max(1);
         let network_time = self.latency_max * 6;
-        let response_time = self.front_work + self.work * 6 + self.store_work * 2 + network_time;
-        let fill_time = network_time + self.store_work * (u64::from(self.fetches) + 2) * services;
+        let response_time = self.front_time + self.service_time * 6 + self.store_time * 2 + network_time;
+        let fill_time = network_time + self.store_time * (u64::from(self.bulkhead) + 2) * services;
         [
             Relation::at_least(
                 "a service's safe load, in thousandths,",
                 660,
                 "its normal load",
-                busy(self.work, self.offered_requests_per_kilosecond() / services),
+                busy(self.service_time, self.offered_requests_per_kilosecond() / services),
             ),
             Relation::at_least(
                 "the front end's safe load, in thousandths,",
                 330,
                 "its normal load",
-                busy(self.front_work, self.offered_requests_per_kilosecond()),
+                busy(self.front_time, self.offered_requests_per_kilosecond()),
             ),
             Relation::at_least(
                 "the store's safe load, in thousandths,",
                 500,
                 "its normal load",
-                busy(self.store_work, expiry_rate),
+                busy(self.store_time, expiry_rate),
             ),
             Relation::at_least("deadline", self.deadline, "the longest response time", response_time),
             Relation::at_least(
                 "front_timeout",
                 self.front_timeout,
                 "a service's response time",
-                network_time + self.work * 4,
+                network_time + self.service_time * 4,
             ),
             Relation::at_least("timeout", self.timeout, "front_timeout", self.front_timeout),
             Relation::at_least("store_timeout", self.store_timeout, "the time to fill the caches", fill_time),
-            Relation::at_least("service_time", self.work, "4 × shed_time", self.refusal * 4),
+            Relation::at_least("service_time", self.service_time, "4 × shed_time", self.shed_time * 4),
             Relation::at_least("timeout", self.timeout, "backoff", self.backoff),
         ]
     }
@@ -306,8 +305,8 @@ impl Settings {
     /// call failed just before the faults healed. The clients' breakers may need a third, because the front end rejected their
     /// calls until then. The time to refill the caches and to retry a timed-out attempt is added.
     pub fn goodput_recovery_time(&self) -> Span {
-        let fill = self.store_work * u64::from(self.keys) * u64::from(self.services);
-        self.open_for * BREAKER_PERIODS_PER_RECOVERY + fill + self.front_timeout
+        let fill = self.store_time * u64::from(self.keys) * u64::from(self.services);
+        self.breaker_open_time * BREAKER_PERIODS_PER_RECOVERY + fill + self.front_timeout
     }
 
     /// The time within which every client must get a response after all faults heal.
@@ -319,8 +318,8 @@ impl Settings {
     /// the mean interval between one device's calls, which is never exceeded. The other is eight times the mean gap between all
     /// the client's calls, which with many devices is exceeded with a probability of only 1 in 3,000.
     pub fn max_response_time_after_healing(&self) -> Span {
-        let gap = Span(self.period.0 * 8 / u64::from(self.devices.max(1)));
-        self.goodput_recovery_time() + gap.min(Span(self.period.0 / 2 * 3))
+        let gap = Span(self.request_interval.0 * 8 / u64::from(self.devices.max(1)));
+        self.goodput_recovery_time() + gap.min(Span(self.request_interval.0 / 2 * 3))
     }
 }
 

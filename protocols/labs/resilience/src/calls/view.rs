@@ -36,10 +36,10 @@ fn fill_node_view(node: &Node, view: &mut ActorView) {
         view.badge = format!("{} waiting", waiting + held);
     }
     view.add_field("waiting", "queued requests", waiting, "queue");
-    view.add_field("held", "waiting on downstream calls", held, "queue");
+    view.add_field("downstream", "waiting on downstream calls", held, "queue");
     match node.tier() {
         Tier::Store => return,
-        Tier::Service => view.add_field("cached", "cached keys", node.cache().cached_key_count(), "keeps"),
+        Tier::Service => view.add_field("cached", "cached keys", node.cache().cached_key_count(), "cached"),
         Tier::FrontEnd => {}
     }
     fill_outbound_calls_view(node.outbound_calls(), view);
@@ -47,7 +47,7 @@ fn fill_node_view(node: &Node, view: &mut ActorView) {
 
 fn fill_outbound_calls_view(caller: &OutboundCallManager, view: &mut ActorView) {
     view.add_field("retries", "retries made", caller.retry_budget().retry_count(), "retries");
-    view.add_field("budget", "retry budget left", caller.retry_budget().retries_left(), "unaffordable");
+    view.add_field("budget", "retry budget left", caller.retry_budget().retries_left(), "budget-exhausted");
     for (callee, gate) in caller.callee_overload_guards() {
         let state = format!("{callee} {}", gate.breaker_state().label());
         view.add_field("breaker", "circuit breaker", state, "breaker");
@@ -58,8 +58,13 @@ fn fill_client_view(client: &Client, view: &mut ActorView) {
     view.set_heading(Role::CLIENT, "Client with many devices");
     let (good, seen) = client.recent_outcomes().success_and_total_counts();
     view.subline = describe_recent_calls(good, seen);
-    view.add_field("open", "calls in progress", client.outbound_calls().open_call_count(), "answered");
-    view.add_field("good", "successes in the last 32 calls", good, "answered");
+    view.add_field(
+        "open",
+        "calls in progress",
+        client.outbound_calls().open_call_count(),
+        "response-received",
+    );
+    view.add_field("successes", "successes in the last 32 calls", good, "response-received");
     view.add_field("surge", "request rate multiplier", client.load_surge_factor(), "surge");
     fill_outbound_calls_view(client.outbound_calls(), view);
     if let Some((key, attempts)) = client.outbound_calls().oldest_call_key_with_attempts() {
@@ -103,7 +108,7 @@ fn queues_panel(cluster: &Cluster<'_, OverloadLab>) -> StatePanel {
         let (waiting, held) = node.map_or((0, 0), backlog);
         let parts = [(f64::from(waiting), Emphasis::Plain), (f64::from(held), Emphasis::InTransition)];
         let detail = format!("{waiting} queued, {held} waiting on downstream calls");
-        let limit = (part == Tier::Service).then(|| f64::from(cluster.settings.queue));
+        let limit = (part == Tier::Service).then(|| f64::from(cluster.settings.queue_limit));
         Bar { limit, ..Bar::stacked(Some(id), &format!("{id} {title}"), parts, &detail) }
     });
     let legend = "The requests queued at each node. The coloured part is waiting on downstream calls.";

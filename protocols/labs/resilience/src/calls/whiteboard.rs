@@ -35,14 +35,14 @@ fn load_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Timed
             if arrow.from == FRONT_END_NODE { &mut attempts } else { &mut reads }.push(arrow.sent);
         }
     }
-    let answered = facts.iter().filter(|(.., fact)| matches!(fact, Fact::Answered { .. }));
+    let answered = facts.iter().filter(|(.., fact)| matches!(fact, Fact::ResponseReceived { .. }));
     let times = [calls, attempts, reads, answered.map(|(at, ..)| *at).collect()];
     let [calls, attempts, reads, answers] = times.map(|times| recent.events_per_second_curve(&times));
     let peak = |points: &CurvePoints| points.iter().fold(0.0, |peak, point| point.1.max(peak));
     let mut chart = recent.empty_chart("1/s");
     // The chart shows the load on the tier that is more overloaded.
-    let services = f64::from(settings.services) / settings.work.seconds();
-    let store = 1.0 / settings.store_work.seconds();
+    let services = f64::from(settings.services) / settings.service_time.seconds();
+    let store = 1.0 / settings.store_time.seconds();
     let chosen_tier = recent.trace_so_far.subject("tier");
     let is_store_worse = peak(&reads) / store > (peak(&attempts) / services).max(1.0);
     let shows_load = chosen_tier != Some("none");
@@ -119,7 +119,7 @@ fn shade_disruptions(chart: &mut Chart, now: Time, facts: &TimedFacts<'_>, shows
             Fact::Breaker { target, open: true } if shows_breakers => breakers.push((actor, target)),
             Fact::Breaker { target, .. } => breakers.retain(|breaker| *breaker != (actor, target)),
             Fact::Serves { .. } => breakers.retain(|(caller, _)| *caller != actor),
-            Fact::CacheEmptied => emptied.push(at.seconds()),
+            Fact::CacheEmpty => emptied.push(at.seconds()),
             _ => continue,
         }
         if !breakers.is_empty() {
@@ -171,7 +171,7 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
             if node.tier() == Tier::Service {
                 name += &format!("\n{} of {} cached", node.cache().cached_key_count(), settings.keys);
                 let fits_deadline = settings.deadline.0.checked_div(work.0);
-                meter.capacity = fits_deadline.map(|count| count.min(settings.queue.into()) as f64);
+                meter.capacity = fits_deadline.map(|count| count.min(settings.queue_limit.into()) as f64);
             }
         }
         meters.push(MeterBar { heading: DiagramItem::new(&name, ItemStyle::Plain).selecting(*id), ..meter });
@@ -180,7 +180,7 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
         let (name, deadline) = (actor_label(id, settings), settings.deadline);
         format!("The queue at {name} is {wait} long, but devices give up after {deadline}.")
     });
-    let is_late = recent.is_first_violation_of(Invariant::NoExpiredRequestServed.name());
+    let is_late = recent.is_first_violation_of(Invariant::NoExpiredWork.name());
     let served_late = is_late.then(|| "A node served a request after its device had given up.".to_owned());
     let legend = "Outline: what a service can serve within the deadline. Dashed: waiting for the next tier.";
     Panel::new("Request queues", Diagram::MeterBars(meters))
@@ -190,17 +190,17 @@ fn queues_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Tim
 }
 
 /// Returns a chart caption that describes a cache stampede, giving the most store reads that one service had in flight at once.
-/// Returns `None` unless the `cold_cache_open` bug is injected and that peak exceeded the limit on concurrent reads.
+/// Returns `None` unless the `cache_stampede` bug is injected and that peak exceeded the limit on concurrent reads.
 fn describe_cache_stampede(settings: &Settings, facts: &TimedFacts<'_>) -> Option<String> {
     let bursts = facts.iter().filter_map(|&(at, service, fact)| match *fact {
-        Fact::Fetches { on_way, .. } if on_way > settings.fetches => Some((on_way, at.seconds(), service)),
+        Fact::Fetches { on_way, .. } if on_way > settings.bulkhead => Some((on_way, at.seconds(), service)),
         _ => None,
     });
     let first_peak = bursts.min_by_key(|(reads, ..)| std::cmp::Reverse(*reads));
-    let (reads, at, service) = first_peak.filter(|_| settings.potholes.cold_cache_open)?;
+    let (reads, at, service) = first_peak.filter(|_| settings.potholes.cache_stampede)?;
     Some(format!(
         "Cache stampede: every miss goes to the store. At {at:.1}\u{a0}s, service {service} had {reads} reads in flight instead of {}.",
-        settings.fetches
+        settings.bulkhead
     ))
 }
 
@@ -210,7 +210,7 @@ fn find_premature_breaker_close(
     past: &TraceSoFar<'_>,
     facts: &TimedFacts<'_>,
 ) -> Option<(ActorId, ActorId, Span)> {
-    let violation = past.violation().filter(|it| it.id == Invariant::BreakerHonoursCooldown.name())?;
+    let violation = past.violation().filter(|it| it.id == Invariant::BreakerStaysOpen.name())?;
     let mut changes = facts.iter().rev().filter_map(|&(at, caller, fact)| match *fact {
         Fact::Breaker { target, .. } if at <= violation.at => Some((caller, target, at)),
         _ => None,
@@ -223,14 +223,15 @@ fn find_premature_breaker_close(
 fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
     let (settings, early) = (cluster.settings, find_premature_breaker_close(&recent.trace_so_far, facts));
     let guard = settings.effective_overload_guard();
-    let heading = if guard == OverloadGuardKind::AdaptiveThrottle { "throttle" } else { "breaker" };
+    let heading = if guard == OverloadGuardKind::Throttle { "throttle" } else { "breaker" };
     let (mut grid, mut overspent) = (Grid::with_columns("", [heading, "retry budget used"]), None);
     let nodes = (1..=settings.services + 1).map(ActorId::node);
     for id in (1..=settings.clients).map(ActorId::client).chain(nodes) {
         let caller = cluster.actor_state(id).map(Actor::outbound_calls);
         let mut retries = caller.map(|caller| {
             let made = caller.retry_budget().retry_count();
-            let allowed = INITIAL_RETRIES_IN_BUDGET + caller.started_call_count() * settings.budget / 100;
+            let allowed =
+                INITIAL_RETRIES_IN_BUDGET + caller.started_call_count() * settings.retry_budget / 100;
             if made > allowed && overspent.is_none_or(|(_, most, _)| made > most) {
                 overspent = Some((id, made, allowed));
             }
@@ -242,8 +243,8 @@ fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Ti
             let breaker = match (caller.map(|caller| caller.breaker_state(callee)), guard) {
                 _ if is_early => DiagramItem::new("closed early", ItemStyle::Violation),
                 (None, _) => DiagramItem::new("down", ItemStyle::Down),
-                (_, OverloadGuardKind::Unguarded) => DiagramItem::new("none", ItemStyle::Faint),
-                (_, OverloadGuardKind::AdaptiveThrottle) => {
+                (_, OverloadGuardKind::Off) => DiagramItem::new("none", ItemStyle::Faint),
+                (_, OverloadGuardKind::Throttle) => {
                     let gate =
                         caller.and_then(|it| it.callee_overload_guards().find(|(to, _)| *to == callee));
                     let percent = gate.map_or(0, |(_, gate)| gate.throttle_basis_points() / 100);
@@ -259,7 +260,7 @@ fn callers_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &Ti
         }
     }
     let early = early.map(|(caller, callee, open)| {
-        let expected = settings.open_for;
+        let expected = settings.breaker_open_time;
         format!("A late response closed {caller}'s breaker for {callee} after {open} instead of {expected}.")
     });
     let storm = overspent.map(|(id, made, allowed)| {

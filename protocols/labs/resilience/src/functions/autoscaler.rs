@@ -61,7 +61,7 @@ impl Autoscaler {
     /// load sample, at which that many instances would be at the target utilisation.
     pub fn new(settings: &Settings) -> Self {
         let wanted = u32::from(settings.instances).div_ceil(2);
-        let recent_concurrency_hundredths = [u64::from(wanted) * settings.target].into();
+        let recent_concurrency_hundredths = [u64::from(wanted) * settings.target_utilisation].into();
         let recent_desired_counts = [wanted].into();
         Self { wanted, recent_desired_counts, recent_concurrency_hundredths, ..Self::default() }
     }
@@ -83,7 +83,7 @@ impl Autoscaler {
     /// If a planted bug made the latest sample ask for the wrong number of instances, returns the right number.
     pub(super) fn corrected_count(&self, ready: u32, settings: &Settings) -> Option<u64> {
         let load = *self.recent_concurrency_hundredths.back()?;
-        let needed = desired_instance_count(ready.into(), ready.into(), load, settings.target)
+        let needed = desired_instance_count(ready.into(), ready.into(), load, settings.target_utilisation)
             .clamp(1, settings.instances.into());
         let wanted = u64::from(self.wanted);
         let is_wrong = wanted < needed || wanted > needed && self.latest_desired_instances() == self.wanted;
@@ -114,7 +114,8 @@ impl Autoscaler {
         let potholes = settings.potholes;
         let counted = ready + if potholes.count_starting { starting } else { 0 };
         let measured = if potholes.scale_on_cpu { computed } else { load };
-        let desired = desired_instance_count(counted.into(), ready.into(), measured, settings.target);
+        let desired =
+            desired_instance_count(counted.into(), ready.into(), measured, settings.target_utilisation);
         let clamped = u32::try_from(desired.clamp(1, settings.instances.into())).unwrap_or(1);
         push_bounded(&mut self.recent_desired_counts, clamped, SCALE_DOWN_WINDOW_SAMPLES);
         push_bounded(&mut self.recent_concurrency_hundredths, load, SCALE_DOWN_WINDOW_SAMPLES);

@@ -2,7 +2,6 @@
 //! is the back office, which counts orders by querying the database directly.
 
 use super::message::{DatabaseQuery, DatabaseResponse, MALFORMED_PAYLOAD_PREFIX, Message, OrderPayload};
-use super::names::request_label_for_display;
 use super::{Context, DATABASE_NODE, Event, Fact, OrderId, PLATFORM_NODE, ServerlessLab, Settings, Timer};
 use crate::calls;
 use sim::client::{excerpt, unique_value};
@@ -29,8 +28,11 @@ impl ShopRequest {
 
     fn label(&self) -> String {
         match self {
+            Self::PlaceOrder { item_name, .. } if &**item_name == "bad" => {
+                "send a malformed order".to_owned()
+            }
             Self::PlaceOrder { item_name, .. } => format!("order {item_name}"),
-            Self::FindOrder(order) => format!("find {order}"),
+            Self::FindOrder(order) => format!("look up order {order}"),
             Self::CountOrders => "count orders".to_owned(),
         }
     }
@@ -40,15 +42,15 @@ impl open_loop::Request for ShopRequest {
     type Protocol = ServerlessLab;
 
     const TIMERS: OpenLoopTimers<Timer> =
-        OpenLoopTimers { arrival: Timer::NextRequest, retry: Timer::Again, give_up: Timer::GiveUp };
+        OpenLoopTimers { arrival: Timer::NextRequest, retry: Timer::Retry, give_up: Timer::GiveUp };
 
-    fn load(&Settings { load, period, timeout, give_up, .. }: &Settings) -> OpenLoopPacing {
-        let mean_arrival_interval = load.then_some(period);
-        OpenLoopPacing { mean_arrival_interval, retry_timeout: timeout, deadline: give_up }
+    fn load(&Settings { load, request_interval, timeout, client_deadline, .. }: &Settings) -> OpenLoopPacing {
+        let mean_arrival_interval = load.then_some(request_interval);
+        OpenLoopPacing { mean_arrival_interval, retry_timeout: timeout, deadline: client_deadline }
     }
 
     fn invoke(&self, context: &mut Context<'_>) -> OperationId {
-        let text = request_label_for_display(&self.label());
+        let text = self.label();
         let (function, key, input) = match self {
             Self::PlaceOrder { order, item_name } => ("put", order.to_string(), Some(item_name.to_value())),
             Self::FindOrder(order) => ("get", order.to_string(), None),
@@ -62,7 +64,7 @@ impl open_loop::Request for ShopRequest {
         let is_retry = timeout > context.settings().timeout;
         context.rule("request", || {
             let verb = if is_retry { "times out, resends" } else { "sends" };
-            let label = request_label_for_display(&self.label());
+            let label = self.label();
             format!("{verb} the request “{label}” and will retry after {timeout}")
         });
         let message = match self.clone() {
@@ -110,7 +112,7 @@ impl Client {
                 self.open_loop_client.submit(request, context);
             }
             Event::Timer(Timer::SurgeEnd) => self.set_load_surge_factor(1, context),
-            Event::Timer(Timer::Again(number)) => self.open_loop_client.send_attempt(number, context),
+            Event::Timer(Timer::Retry(number)) => self.open_loop_client.send_attempt(number, context),
             Event::Timer(Timer::GiveUp(number)) => {
                 let fact = |request: &ShopRequest| Fact::GaveUp { text: request.label().into() };
                 self.open_loop_client.give_up(number, fact, context);
@@ -154,7 +156,7 @@ impl Client {
     /// office) always asks the database for its order count instead.
     fn next_workload_request(&mut self, context: &mut Context<'_>) -> ShopRequest {
         let client = context.me();
-        let &Settings { clients, bad, .. } = context.settings();
+        let &Settings { clients, malformed_share, .. } = context.settings();
         if client == context.settings().direct_database_client() {
             return ShopRequest::CountOrders;
         }
@@ -164,7 +166,7 @@ impl Client {
             return ShopRequest::FindOrder(OrderId { number: self.placed_order_count - back, client });
         }
         let order = self.allocate_order_id(client);
-        let item_name = match draw.random_below(100) < bad {
+        let item_name = match draw.random_below(100) < malformed_share {
             true => MALFORMED_PAYLOAD_PREFIX.into(),
             false => unique_value(u64::from(order.number) * u64::from(clients) + u64::from(client.number())),
         };
@@ -176,17 +178,17 @@ impl Client {
             Message::Accepted { request } => (request, None),
             Message::Found { request, word } => (request, Some(word.to_value())),
             // A count says nothing about any single order, so there is no value to check.
-            Message::Answer { number, answer: DatabaseResponse::Counted(count), .. } => {
+            Message::QueryResult { number, answer: DatabaseResponse::Counted(count), .. } => {
                 self.open_loop_client.describe_response(number, count, context);
                 (number, None)
             }
-            Message::Answer { number, answer: DatabaseResponse::ConnectionRefused, .. } => {
+            Message::QueryResult { number, answer: DatabaseResponse::ConnectionRefused, .. } => {
                 let reason = "the database is at its connection limit";
                 return self.open_loop_client.describe_response(number, reason, context);
             }
             Message::Refused { request, full } => {
                 self.open_loop_client.describe_response(request, message.detail(), context);
-                return context.report_fact(Fact::TurnedAway { full });
+                return context.report_fact(Fact::Error { full });
             }
             _ => return,
         };

@@ -27,7 +27,7 @@ struct QueryRequest {
 
 impl QueryRequest {
     fn build_reply(&self, answer: DatabaseResponse) -> Message {
-        Message::Answer { number: self.request_id, part: self.index_in_batch, answer }
+        Message::QueryResult { number: self.request_id, part: self.index_in_batch, answer }
     }
 }
 
@@ -104,7 +104,7 @@ impl Database {
                 context.simulate_processing_time(context.settings().query_cpu_time());
                 self.complete_query(request_id, context);
             }
-            Event::Timer(Timer::Unheard(number)) => {
+            Event::Timer(Timer::IdleConnection(number)) => {
                 let instance = ActorId::node(number);
                 if let Some(held) = self.connections_by_instance.remove(&instance) {
                     context.rule("connect", || {
@@ -119,14 +119,14 @@ impl Database {
         let taken = self.connection_counts();
         if self.last_traced_connection_counts != taken {
             self.last_traced_connection_counts = taken;
-            context.report_fact(Fact::Slots { functions: taken.0, others: taken.1 });
+            context.report_fact(Fact::Connections { functions: taken.0, others: taken.1 });
         }
     }
 
     fn handle_new_query(&mut self, query: QueryRequest, context: &mut Context<'_>) {
         let from = query.sender;
         let (functions, others) = self.connection_counts();
-        let (slots, pool) = (context.settings().slots, context.settings().pool);
+        let (slots, pool) = (context.settings().max_connections, context.settings().pool_size);
         let free = slots.saturating_sub(functions + others);
         if from.is_node() && !context.settings().potholes.pool_per_instance {
             self.connections_by_instance.remove(&from);
@@ -152,7 +152,7 @@ impl Database {
                 });
                 context.concerns(&from);
             }
-            context.set_timer(Timer::Unheard(from.number()), CONNECTION_IDLE_TIMEOUT);
+            context.set_timer(Timer::IdleConnection(from.number()), CONNECTION_IDLE_TIMEOUT);
             if self.dedicated_connection_count(from) == 0 {
                 return self.refuse_connection(&query, context);
             }
@@ -167,7 +167,7 @@ impl Database {
     }
 
     fn refuse_connection(&self, query: &QueryRequest, context: &mut Context<'_>) {
-        let (from, slots) = (query.sender, context.settings().slots);
+        let (from, slots) = (query.sender, context.settings().max_connections);
         context.rule("connect", || {
             let held = self.connection_counts().0;
             format!("refuses {from}, because all {slots} connections are in use and function instances hold {held}")
@@ -180,7 +180,7 @@ impl Database {
     fn start_query(&mut self, query: QueryRequest, context: &mut Context<'_>) {
         self.last_query_id += 1;
         self.executing_queries_by_id.insert(self.last_query_id, query);
-        context.set_timer(Timer::Query(self.last_query_id), context.settings().query);
+        context.set_timer(Timer::Query(self.last_query_id), context.settings().query_time);
     }
 
     /// Applies a query once its simulated duration is over, replies when any write is durable, and passes the freed
@@ -205,7 +205,7 @@ impl Database {
             DatabaseQuery::CountOrders => DatabaseResponse::Counted(saturating_u32(done.len())),
         };
         self.order_store.send_when_durable(query.sender, query.build_reply(answer), context);
-        while self.shared_connections_in_use() < context.settings().pool
+        while self.shared_connections_in_use() < context.settings().pool_size
             && let Some(next) = self.queries_awaiting_connection.pop_front()
         {
             self.start_query(next, context);

@@ -2,7 +2,6 @@
 
 use super::database::saturating_u32;
 use super::message::MALFORMED_PAYLOAD_PREFIX;
-use super::names::request_label_for_display;
 use super::{Order, OrderId, OrderPayload};
 use sim::kit::ordinal;
 use sim::prelude::*;
@@ -36,7 +35,7 @@ impl InstanceState {
 
     pub(super) fn display_role(self) -> Role {
         match self {
-            Self::NotRunning => Role::new(RoleCategory::Learner, "gone", 0),
+            Self::NotRunning => Role::new(RoleCategory::Learner, "inactive", 0),
             Self::ColdStarting => Role::new(RoleCategory::Candidate, "starting", 0),
             // Busy and frozen alternate too often to be separate roles.
             Self::Busy | Self::IdleAndWarm => Role::new(RoleCategory::Follower, "instance", 0),
@@ -63,7 +62,7 @@ pub enum Fact {
     #[values(life.label())]
     #[role(life.display_role())]
     #[matters(matches!(life, InstanceState::ColdStarting | InstanceState::NotRunning))]
-    Is { life: InstanceState },
+    InstanceState { life: InstanceState },
     /// A warm instance began an invocation if `busy` is true, and otherwise finished one and became idle.
     #[says("instance {me} is {}", if *busy { "busy" } else { "frozen" })]
     #[values(u32::from(*busy))]
@@ -80,7 +79,7 @@ pub enum Fact {
         some => format!(" for a batch of {some} orders"),
     }, if *cold { " after a cold start" } else { "" })]
     #[values(saturating_u32(orders.len()), u32::from(*cold))]
-    Runs { orders: Arc<[Order]>, cold: bool },
+    Invoked { orders: Arc<[Order]>, cold: bool },
     #[says("order {order} ({}) is stored in the database", item_display_name(word))]
     #[values(word, order.to_string())]
     #[matters]
@@ -99,12 +98,12 @@ pub enum Fact {
     /// An order returned to the queue for a retry, after `runs` failed attempts in total.
     #[says("{me} schedules a retry of order {order} after its {} failed attempt", ordinal(u64::from(*runs)))]
     #[values(order.to_string(), runs)]
-    Returns { order: OrderId, runs: u32 },
+    RetryScheduled { order: OrderId, runs: u32 },
     /// The platform moved an order for the item `word` to the dead-letter queue.
     #[says("{me} moves order {order} ({}) to the dead-letter queue", item_display_name(word))]
     #[values(word, order.to_string())]
     #[matters]
-    SetAside { order: OrderId, word: OrderPayload },
+    DeadLettered { order: OrderId, word: OrderPayload },
     /// The platform could not invoke the function because no instance was free. `orders` is the number of orders in the affected
     /// batch, or 0 if the invocation was for a client's request to look up an order.
     #[says("{me} throttles {} because no instance is free", if *orders == 0 { "a request".to_owned() } else { pluralize(u64::from(*orders), "order") })]
@@ -112,7 +111,7 @@ pub enum Fact {
     /// The platform timed out waiting for a result from `instance`, and marked it as unresponsive.
     #[says("{me} times out waiting for instance {instance}")]
     #[matters]
-    Silent { instance: ActorId },
+    Unresponsive { instance: ActorId },
     /// The platform's count of running instances changed to `instances`. The count is the platform's belief, and can be out of
     /// date.
     #[says("{me} has {} running", pluralize(u64::from(*instances), "instance"))]
@@ -125,7 +124,7 @@ pub enum Fact {
         _ => format!(", of which function instances hold {functions}"),
     })]
     #[values(functions + others, functions)]
-    Slots { functions: u32, others: u32 },
+    Connections { functions: u32, others: u32 },
     #[says("the database, {me}, refuses a connection from {whom} because it is at its connection limit")]
     #[matters(whom.is_client())]
     Refuses { whom: ActorId },
@@ -140,8 +139,8 @@ pub enum Fact {
     /// A client received an error: 429 (no instance was free) if `full` is true, and otherwise 500.
     #[says("{me} receives the error {}", if *full { "429 (too many requests)" } else { "500 (function error)" })]
     #[values(if *full { 429u32 } else { 500 })]
-    TurnedAway { full: bool },
-    #[says("{me} gives up on the request “{}”", request_label_for_display(text))]
+    Error { full: bool },
+    #[says("{me} gives up on the request “{}”", text)]
     #[matters]
     GaveUp { text: Arc<str> },
     #[says("{me}'s request rate {}", match times {

@@ -43,16 +43,16 @@ sim::figures! {
         y: Axis::linear("instances", ""),
         published: &[
             ReferenceCurve {
-                name: "starting ones counted",
+                name: "starting instances counted",
                 points: &[(1.0, 4.0), (2.0, 8.0), (3.0, 16.0), (4.0, 32.0), (5.0, 64.0), (6.0, 128.0)],
             },
             ReferenceCurve {
-                name: "ready ones counted",
+                name: "only ready instances counted",
                 points: &[(1.0, 4.0), (2.0, 4.0), (3.0, 4.0), (4.0, 4.0), (5.0, 4.0), (6.0, 4.0)],
             },
         ],
         ours: FigureReproductionMethod::Computed {
-            names: &["starting ones counted", "ready ones counted"],
+            names: &["starting instances counted", "only ready instances counted"],
             parts: MAX_SAMPLES_PER_COLD_START,
             part: instances_after_load_doubles,
         },
@@ -65,13 +65,13 @@ sim::figures! {
 /// orders.
 fn poison_batch_delivery_counts(failure_mode_index: u32) -> Vec<CurvePoint> {
     let measures = Experiment::new(&super::LAB)
-        .set("load=off runs=5")
+        .set("load=off max_attempts=5")
         .set(if failure_mode_index == 0 { "whole_batch=on" } else { "whole_batch=off" })
         .commands(["1ms order c1 milk"; 9])
         .command("1ms order c1 bad")
         .measure(Span::secs(40), measure);
     let bar = f64::from(failure_mode_index);
-    vec![(0, bar, measures.given), (0, bar + 2.0, measures.set_aside)]
+    vec![(0, bar, measures.deliveries), (0, bar + 2.0, measures.dead_lettered)]
 }
 
 /// Returns two chart points for the number of instances that the autoscaler asks for after the load doubles. In the first, the

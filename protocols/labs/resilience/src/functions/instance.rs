@@ -34,7 +34,7 @@ impl RunningInvocation {
 
 impl FunctionInstance {
     pub fn start(context: &mut Context<'_>) -> Self {
-        context.report_fact(Fact::Is { life: InstanceState::NotRunning });
+        context.report_fact(Fact::InstanceState { life: InstanceState::NotRunning });
         Self { state: InstanceState::NotRunning, last_invocation_id: 0, invocation: None }
     }
 
@@ -59,7 +59,7 @@ impl FunctionInstance {
         match std::mem::replace(&mut self.state, state) {
             before if before == state => {}
             before if is_running(before) && is_running(state) => context.report_fact(Fact::Works { busy }),
-            _ => context.report_fact(Fact::Is { life: state }),
+            _ => context.report_fact(Fact::InstanceState { life: state }),
         }
     }
 
@@ -67,23 +67,23 @@ impl FunctionInstance {
         let last = self.last_invocation_id;
         let position = self.invocation.as_ref().map(|work| work.current_order_index);
         match event {
-            Event::Message { message: Message::Call { number, task }, .. } if number > last => {
+            Event::Message { message: Message::Invoke { number, task }, .. } if number > last => {
                 self.last_invocation_id = number;
                 self.begin_invocation(task, context);
             }
             Event::Message { message: Message::Stop { before }, .. } if before > last => {
                 self.last_invocation_id = before - 1;
                 self.invocation = None;
-                context.cancel_timer(Timer::ColdStartDone);
+                context.cancel_timer(Timer::Start);
                 context.cancel_timer(Timer::FunctionTimeout);
                 self.set_state(InstanceState::NotRunning, context);
             }
-            Event::Message { message: Message::Answer { number, part, answer }, .. }
+            Event::Message { message: Message::QueryResult { number, part, answer }, .. }
                 if number == last && position == Some(part) =>
             {
                 self.on_query_result(answer, context);
             }
-            Event::Timer(Timer::ColdStartDone) => self.start_function(context),
+            Event::Timer(Timer::Start) => self.start_function(context),
             Event::Timer(Timer::FunctionTimeout) => self.on_function_timeout(context),
             _ => {}
         }
@@ -97,11 +97,11 @@ impl FunctionInstance {
         if !is_cold_start {
             self.start_function(context);
         } else if self.state == InstanceState::NotRunning {
-            let mean = context.settings().cold.0;
+            let mean = context.settings().cold_start_time.0;
             let takes = Span(mean / 2 + context.new_rng().random_range(0..=mean));
             context.rule("run", || format!("needs a cold start of {} before it can run", takes.rounded()));
             self.set_state(InstanceState::ColdStarting, context);
-            context.set_timer(Timer::ColdStartDone, takes);
+            context.set_timer(Timer::Start, takes);
         }
     }
 
@@ -113,11 +113,11 @@ impl FunctionInstance {
             return self.finish_invocation(InvocationResult::WarmedUp, context);
         }
         let (orders, cold) = (work.task.orders().into(), work.is_cold_start);
-        let limit = context.settings().limit;
+        let limit = context.settings().function_timeout;
         let reason = || format!("runs the function for {}, with a timeout of {limit}", work.task.describe());
         context.rule("run", reason);
         self.set_state(InstanceState::Busy, context);
-        context.report_fact(Fact::Runs { orders, cold });
+        context.report_fact(Fact::Invoked { orders, cold });
         context.set_timer(Timer::FunctionTimeout, limit);
         self.process_lookup_or_next_order(context);
     }
@@ -138,7 +138,7 @@ impl FunctionInstance {
                 return self.finish_invocation(InvocationResult::Done { failed }, context);
             }
         };
-        let (compute, limit) = (context.settings().compute, context.settings().limit);
+        let (compute, limit) = (context.settings().compute_time, context.settings().function_timeout);
         let left = Span(limit.0.saturating_sub(work.cpu_used.0));
         work.cpu_used = work.cpu_used + compute.min(left);
         let (number, part) = (self.last_invocation_id, work.current_order_index);
@@ -181,7 +181,7 @@ impl FunctionInstance {
             return self.finish_invocation(InvocationResult::FunctionFailed, context);
         };
         // Without partial batch responses, the only way to report a failure is to fail the whole call.
-        let lacks_partial_responses = context.settings().queue == QueueRetryPolicy::SqsWholeBatchRetry;
+        let lacks_partial_responses = context.settings().queue == QueueRetryPolicy::Sqs;
         if potholes.whole_batch || (lacks_partial_responses && !potholes.swallowed_error) {
             context.rule("fail", || format!("fails the whole batch because order {order} failed"));
             context.concerns(&order);
@@ -206,7 +206,7 @@ impl FunctionInstance {
     /// applies to its whole batch.
     fn on_function_timeout(&mut self, context: &mut Context<'_>) {
         if self.invocation.is_some() {
-            let limit = context.settings().limit;
+            let limit = context.settings().function_timeout;
             let reason = || format!("stops the function because it exceeded its timeout of {limit}");
             context.rule("timeout", reason);
             let counts = context.settings().timeout_counts_as_failure();
@@ -219,6 +219,6 @@ impl FunctionInstance {
         let computed = self.invocation.take().map_or(Span::ZERO, |work| work.cpu_used);
         context.cancel_timer(Timer::FunctionTimeout);
         self.set_state(InstanceState::IdleAndWarm, context);
-        context.send(PLATFORM_NODE, Message::Return { number: self.last_invocation_id, outcome, computed });
+        context.send(PLATFORM_NODE, Message::Result { number: self.last_invocation_id, outcome, computed });
     }
 }

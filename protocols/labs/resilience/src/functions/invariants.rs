@@ -5,37 +5,37 @@ use super::{Fact, InstanceState};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {
     /// Function instances never take all of the database's connections, so other clients can always connect.
-    #[always("others get a connection")]
-    ConnectionsNeverExhausted,
+    #[always]
+    NoConnectionExhaustion,
     /// A valid order is never moved to the dead-letter queue, even during an outage.
-    #[always("good orders are not set aside")]
-    NoValidOrderDeadLettered,
+    #[always]
+    NoValidDeadLetters,
     /// An order is dead-lettered only after a function has attempted it at least once.
-    #[always("set aside only after a run")]
-    TriedBeforeDeadLetter,
+    #[always]
+    AttemptBeforeDeadLetter,
     /// The autoscaler asks for at least half as many instances as there are concurrent requests, and at most about 1.5
     /// times as many as the recent peak load needs.
-    #[always("instances follow the load")]
-    InstanceCountTracksLoad,
+    #[always]
+    ScalingTracksLoad,
     /// The platform cold-starts a new instance.
-    #[sometimes("a cold start", when = Fact::Is { life: InstanceState::ColdStarting })]
-    SometimesColdStart,
+    #[sometimes(when = Fact::InstanceState { life: InstanceState::ColdStarting })]
+    ColdStartOccurs,
     /// A request is throttled because every instance is busy and the concurrency limit has been reached.
-    #[sometimes("a request is turned away", when = Fact::TurnedAway { full: true })]
-    SometimesThrottling,
+    #[sometimes(when = Fact::Error { full: true })]
+    RequestThrottled,
     /// The platform retries an order that failed or timed out.
-    #[sometimes("an order runs twice")]
-    SometimesOrderRetried,
+    #[sometimes]
+    OrderRunsTwice,
     /// A malformed order is moved to the dead-letter queue.
-    #[sometimes("a bad order is set aside")]
-    SometimesDeadLetter,
+    #[sometimes]
+    MalformedOrderDeadLettered,
     /// A function waits because every connection in the shared pool is in use.
-    #[sometimes("a function waits for a connection", when = Fact::Waits { .. })]
-    SometimesConnectionWait,
+    #[sometimes(when = Fact::Waits { .. })]
+    FunctionWaitsForConnection,
     /// The platform times out waiting for an instance that has crashed or is unreachable.
-    #[sometimes("nothing is heard of an instance", when = Fact::Silent { .. })]
-    SometimesHungInstance,
+    #[sometimes(when = Fact::Unresponsive { .. })]
+    InstanceStopsResponding,
     /// A client gives up on a request without knowing its outcome.
-    #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    SometimesClientGivesUp,
+    #[sometimes(when = Fact::GaveUp { .. })]
+    ClientGivesUp,
 }

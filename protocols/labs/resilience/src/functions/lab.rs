@@ -50,7 +50,7 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 /// set without failing or full disks, plus load surges.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     let faults = ToleratedFaults::standard().without(&[FaultClass::FailingDisk, FaultClass::FullDisk]);
-    faults.with(&[FaultClass::Verb("surge c1 10x 2s")])
+    faults.with(&[FaultClass::Verb { text: "surge c1 10x 2s", stream: 0xaeab_f951_67fa_3c4c }])
 }
 
 /// Returns the guarantees that the lab claims under these settings. Four always apply: linearizability, no lost orders, a free
@@ -62,10 +62,10 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let faults = &fault_model(settings);
     let always = |name| GuaranteeClaim::always(name, faults);
-    let mut claims = ["linearizable", "no-lost-write", ConnectionsNeverExhausted.name()].map(always).to_vec();
-    claims.extend((!settings.uses_sqs()).then(|| always(TriedBeforeDeadLetter.name())));
-    claims.push(always(InstanceCountTracksLoad.name()));
-    claims.extend((!settings.timeout_counts_as_failure()).then(|| always(NoValidOrderDeadLettered.name())));
+    let mut claims = ["linearizable", "no-lost-write", NoConnectionExhaustion.name()].map(always).to_vec();
+    claims.extend((!settings.uses_sqs()).then(|| always(AttemptBeforeDeadLetter.name())));
+    claims.push(always(ScalingTracksLoad.name()));
+    claims.extend((!settings.timeout_counts_as_failure()).then(|| always(NoValidDeadLetters.name())));
     if settings.has_capacity_for_peak_load() && settings.client_timing_permits_liveness() {
         claims.push(GuaranteeClaim::liveness(settings.max_client_recovery_time(), false, faults));
     }

@@ -9,28 +9,28 @@ use std::collections::BTreeMap;
 sim::measures! {
     |trace, end|
     let answers = ResponseStats::from_successes(trace, end);
-    let batch_sizes = sample_facts!(trace, Fact::Runs { orders, .. } => orders.len() as f64);
+    let batch_sizes = sample_facts!(trace, Fact::Invoked { orders, .. } => orders.len() as f64);
     let connections =
-        sample_facts!(trace, Fact::Slots { functions, others } => f64::from(functions + others));
+        sample_facts!(trace, Fact::Connections { functions, others } => f64::from(functions + others));
 
     /// Requests completed per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// The median latency of successful requests.
     latency_p50 in "ms" = answers.latency_percentile_ms(50);
     /// The 99th percentile latency of successful requests.
     latency_p99 in "ms" = answers.latency_percentile_ms(99);
     /// The percentage of invocations that waited for a cold start.
-    cold in "%" = percent(count_facts!(trace, Fact::Runs { cold: true, .. }), batch_sizes.count());
+    cold_starts in "%" = percent(count_facts!(trace, Fact::Invoked { cold: true, .. }), batch_sizes.count());
     /// How many times a client received a 429 or 500 error.
-    turned_away = count_facts!(trace, Fact::TurnedAway { .. });
+    errors = count_facts!(trace, Fact::Error { .. });
     /// The largest number of instances that were running at once.
     instances = sample_facts!(trace, Fact::Instances { instances } => f64::from(*instances)).max_or_zero();
     /// The largest number of database connections in use at once.
-    slots = connections.max_or_zero();
+    connections = connections.max_or_zero();
     /// The number of orders delivered to functions, including redeliveries.
-    given = batch_sizes.sum();
+    deliveries = batch_sizes.sum();
     /// The number of orders moved to the dead-letter queue.
-    set_aside = count_facts!(trace, Fact::SetAside { .. });
+    dead_lettered = count_facts!(trace, Fact::DeadLettered { .. });
     /// The mean time from accepting an order to storing it in the database, among the orders that were stored.
     storage_delay in "ms" = storage_delays_ms(trace).mean();
     /// The mean number of running instances, whether busy or idle.
@@ -67,14 +67,14 @@ sim::plots! {
     /// in use.
     "instances": "Instances and connections" in "" {
         "instances" => PlottedQuantity::fact_value_per_actor("instances", 0),
-        "connections" => PlottedQuantity::fact_value_per_actor("slots", 0),
+        "connections" => PlottedQuantity::fact_value_per_actor("connections", 0),
     }
 
     /// Requests per second that clients sent, that completed and that clients gave up on.
     "answers": "Throughput" in "1/s" {
-        "asked" => PlottedQuantity::RequestRate,
+        "sent" => PlottedQuantity::RequestRate,
         "answered" => PlottedQuantity::SuccessRate,
-        "given up" => PlottedQuantity::FailureRate,
+        "failed or timed out" => PlottedQuantity::FailureRate,
     }
 
     /// The median and 99th percentile latency of successful requests.

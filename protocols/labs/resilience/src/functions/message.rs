@@ -139,7 +139,7 @@ pub enum Message {
     #[says("{}", sim::Message::label(task))]
     #[detail("invocation {}: {}", sim::kit::strip_incarnation_bits(*number), sim::Message::label(task))]
     #[asks]
-    Call { number: u64, task: InvocationTask },
+    Invoke { number: u64, task: InvocationTask },
     /// Stops the instance. `before` is the next invocation ID that the platform will use. An instance that has already received
     /// that ID or a higher one ignores the message, so that a delayed stop cannot cancel newer work.
     #[says("stop")]
@@ -148,7 +148,7 @@ pub enum Message {
     /// An instance reports the result of invocation `number`. `computed` is the CPU time that it used.
     #[says("{}", sim::Message::label(outcome))]
     #[detail("result of invocation {}: {}", sim::kit::strip_incarnation_bits(*number), sim::Message::label(outcome))]
-    Return { number: u64, outcome: InvocationResult, computed: Span },
+    Result { number: u64, outcome: InvocationResult, computed: Span },
     /// Asks the database to execute `ask`. `number` is the sender's invocation or request ID, and `part` is the order's
     /// index in its batch. The reply repeats both, so that the sender can ignore stale replies.
     #[says("{}", sim::Message::label(ask))]
@@ -157,5 +157,5 @@ pub enum Message {
     Query { number: u64, part: u32, ask: DatabaseQuery },
     #[says("{}", sim::Message::label(answer))]
     #[detail("query result: {}", sim::Message::label(answer))]
-    Answer { number: u64, part: u32, answer: DatabaseResponse },
+    QueryResult { number: u64, part: u32, answer: DatabaseResponse },
 }

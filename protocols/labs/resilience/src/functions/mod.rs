@@ -88,36 +88,30 @@ impl Actor {
 pub enum Timer {
     /// A client sends its next request.
     #[load]
-    #[named("ask")]
     NextRequest,
     /// A client's load surge ends, and its request rate returns to normal.
-    #[named("calm")]
     SurgeEnd,
     /// A client has had no response to the request with this ID in time, and sends it again.
-    Again(u64),
+    Retry(u64),
     /// A client reaches the deadline of the request with this ID, and stops retrying it.
     GiveUp(u64),
     /// The platform checks its queue, and invokes function instances on the orders that are due.
-    #[named("poll")]
-    PollQueue,
+    Poll,
     /// The autoscaler measures the load and recomputes how many instances to run.
-    #[named("sample")]
-    TakeAutoscalerSample,
+    Sample,
     /// The instance in the slot with this index has been idle or unresponsive for long enough to be stopped.
     Idle(u16),
     /// The platform stops waiting for the result of the invocation with this ID.
-    Silence(u64),
+    Invocation(u64),
     /// A new instance has finished booting (its cold start), and can run the invocation that started it.
     #[shown]
-    #[named("start")]
-    ColdStartDone,
+    Start,
     /// The running function reaches its time limit, so the instance aborts it and reports that to the platform.
-    #[named("limit")]
     FunctionTimeout,
     /// The database finishes the query with this ID.
     Query(u64),
     /// The instance with this node number has sent no query for a while, so the database closes its connections.
-    Unheard(u16),
+    IdleConnection(u16),
 }
 
 #[sim::protocol(standard_layout, relations = lab::relations, nodes = settings.instances + 2, mesh = false, parse_verb = UserCommand::parse)]

@@ -19,28 +19,28 @@ impl sim::Monitor<ServerlessLab> for Monitor {
     fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
-            Fact::Slots { functions, .. } if *functions >= self.settings.slots => {
+            Fact::Connections { functions, .. } if *functions >= self.settings.max_connections => {
                 let sentence = format!(
                     "functions hold all {functions} database connections at {id}, leaving none for other clients"
                 );
-                report.violation(Invariant::ConnectionsNeverExhausted, sentence);
+                report.violation(Invariant::NoConnectionExhaustion, sentence);
                 report.concerns(&id);
             }
             Fact::Refuses { whom } if whom.is_client() => {
                 let sentence = format!("the database, {id}, has no free connection for {whom}");
-                report.violation(Invariant::ConnectionsNeverExhausted, sentence);
+                report.violation(Invariant::NoConnectionExhaustion, sentence);
                 report.concerns(&(id, whom));
             }
-            Fact::Runs { orders, .. } => {
+            Fact::Invoked { orders, .. } => {
                 for order in orders.iter() {
                     let is_first_attempt = self.attempted_orders.insert(order.id);
-                    report.goal_reached_if(!is_first_attempt, Invariant::SometimesOrderRetried);
+                    report.goal_reached_if(!is_first_attempt, Invariant::OrderRunsTwice);
                 }
             }
             Fact::Handled { order } => _ = self.attempted_orders.remove(order),
-            Fact::SetAside { order, word } => self.on_dead_letter(id, *order, word, report),
+            Fact::DeadLettered { order, word } => self.on_dead_letter(id, *order, word, report),
             Fact::Scales { .. } if let Some(text) = scaling_violation_message(&self.settings, id, fact) => {
-                report.violation(Invariant::InstanceCountTracksLoad, text);
+                report.violation(Invariant::ScalingTracksLoad, text);
                 report.concerns(&id);
             }
             _ => {}
@@ -54,13 +54,13 @@ impl Monitor {
         let is_valid = is_payload_well_formed(payload);
         // Malformed orders share one payload, which would lead the story to another order's request.
         let subjects = (node, order, is_valid.then_some(payload));
-        report.violation_if(!was_attempted, Invariant::TriedBeforeDeadLetter, || {
+        report.violation_if(!was_attempted, Invariant::AttemptBeforeDeadLetter, || {
             let payload = super::fact::item_display_name(payload);
             format!("{node} dead-lettered order {order} ({payload}), which no function had ever attempted")
         });
         report.concerns(&subjects);
-        report.goal_reached_if(!is_valid, Invariant::SometimesDeadLetter);
-        report.violation_if(is_valid, Invariant::NoValidOrderDeadLettered, || {
+        report.goal_reached_if(!is_valid, Invariant::MalformedOrderDeadLettered);
+        report.violation_if(is_valid, Invariant::NoValidDeadLetters, || {
             format!("{node} dead-lettered order {order} ({payload}), although the order is valid")
         });
         report.concerns(&subjects);
@@ -77,7 +77,7 @@ pub(super) fn scaling_violation_message(settings: &Settings, node: ActorId, samp
     if wanted * 200 < load && wanted < u64::from(settings.instances) {
         return Some(format!("{node} scaled to only {} despite a load of {}", count(), format_load(load)));
     }
-    let is_too_many = wanted > peak * 3 / 2 / settings.target + 1;
+    let is_too_many = wanted > peak * 3 / 2 / settings.target_utilisation + 1;
     is_too_many.then(|| format!("{node} scaled to {} for a peak of only {}", count(), format_load(peak)))
 }
 
@@ -104,15 +104,12 @@ mod tests {
         let id = OrderId { number: 1, client: ActorId::client(1) };
         let runs = |word: &str| {
             let order = super::super::message::Order { id, word: word.into() };
-            Fact::Runs { orders: [order].into(), cold: false }
+            Fact::Invoked { orders: [order].into(), cold: false }
         };
-        let aside = |word: &str| Fact::SetAside { order: id, word: word.into() };
+        let aside = |word: &str| Fact::DeadLettered { order: id, word: word.into() };
         assert!(violations_after(&[runs("bad"), aside("bad")]).is_empty());
-        assert_eq!(violations_after(&[aside("bad")]), [Invariant::TriedBeforeDeadLetter.name()]);
-        assert_eq!(
-            violations_after(&[runs("milk"), aside("milk")]),
-            [Invariant::NoValidOrderDeadLettered.name()]
-        );
+        assert_eq!(violations_after(&[aside("bad")]), [Invariant::AttemptBeforeDeadLetter.name()]);
+        assert_eq!(violations_after(&[runs("milk"), aside("milk")]), [Invariant::NoValidDeadLetters.name()]);
     }
 
     #[test]
@@ -120,7 +117,7 @@ mod tests {
         assert!(violations_after(&[Fact::Refuses { whom: ActorId::node(3) }]).is_empty());
         assert_eq!(
             violations_after(&[Fact::Refuses { whom: ActorId::client(1) }]),
-            [Invariant::ConnectionsNeverExhausted.name()]
+            [Invariant::NoConnectionExhaustion.name()]
         );
     }
 
@@ -131,11 +128,7 @@ mod tests {
             assert!(scales(wanted, load).is_empty(), "{wanted} for {load}");
         }
         for (wanted, load) in [(1, 210), (2, 600), (9, 200)] {
-            assert_eq!(
-                scales(wanted, load),
-                [Invariant::InstanceCountTracksLoad.name()],
-                "{wanted} for {load}"
-            );
+            assert_eq!(scales(wanted, load), [Invariant::ScalingTracksLoad.name()], "{wanted} for {load}");
         }
     }
 }

@@ -96,7 +96,7 @@ impl FaasPlatform {
             let stop = Message::Stop { before: next_invocation_id };
             context.broadcast(context.settings().instance_nodes(), &stop);
         }
-        context.set_timer(Timer::TakeAutoscalerSample, context.settings().sample);
+        context.set_timer(Timer::Sample, context.settings().sample_interval);
         platform.scale_to_desired_count(context);
         platform.dispatch_pending_work(context);
         platform
@@ -142,7 +142,7 @@ impl FaasPlatform {
             Event::Timer(Timer::Idle(slot)) => {
                 let (state, node) = (self.instance_slots.get(usize::from(slot)), instance_node(slot));
                 if context.settings().uses_autoscaler() && state == Some(&Idle) {
-                    context.set_timer(Timer::Idle(slot), context.settings().idle);
+                    context.set_timer(Timer::Idle(slot), context.settings().idle_timeout);
                 } else {
                     context.rule("idle", || match state {
                         Some(Unresponsive) => format!("stops the unresponsive instance {node}"),
@@ -151,8 +151,8 @@ impl FaasPlatform {
                     self.stop_instance(slot, context);
                 }
             }
-            Event::Timer(Timer::Silence(number)) => self.on_instance_unresponsive(number, context),
-            Event::Timer(Timer::TakeAutoscalerSample) => self.sample_load_and_rescale(context),
+            Event::Timer(Timer::Invocation(number)) => self.on_instance_unresponsive(number, context),
+            Event::Timer(Timer::Sample) => self.sample_load_and_rescale(context),
             Event::Synced(sync) => return self.order_store.on_synced(sync),
             _ => {}
         }
@@ -167,7 +167,7 @@ impl FaasPlatform {
                     self.order_store.write(OrderStoreDiskWrite::Accepts(order, word), context);
                     let now = context.monotonic_time();
                     if self.next_batch_due_at <= now {
-                        self.next_batch_due_at = now + context.settings().gather;
+                        self.next_batch_due_at = now + context.settings().batch_window;
                     }
                     self.orders_by_due_time.insert((self.next_batch_due_at, order), 0);
                     context.rule("accept", || {
@@ -186,7 +186,7 @@ impl FaasPlatform {
                     context.send(sender, Message::Refused { request, full: true });
                 }
             }
-            Message::Return { number, outcome, computed } => {
+            Message::Result { number, outcome, computed } => {
                 self.on_result(number, outcome, computed, context)
             }
             _ => {}
@@ -248,11 +248,11 @@ impl FaasPlatform {
         self.next_invocation_id += 1;
         self.set_slot_state(slot, Called(number));
         context.cancel_timer(Timer::Idle(slot));
-        context.set_timer(Timer::Silence(number), context.settings().invocation_result_timeout());
+        context.set_timer(Timer::Invocation(number), context.settings().invocation_result_timeout());
         let invoked_at = context.monotonic_time();
         let invocation = DispatchedInvocation { slot_index: slot, task: task.clone(), invoked_at };
         self.invocations_by_id.insert(number, invocation);
-        self.order_store.send_when_durable(instance_node(slot), Message::Call { number, task }, context);
+        self.order_store.send_when_durable(instance_node(slot), Message::Invoke { number, task }, context);
     }
 
     /// Tells the instance in the slot with this index to stop, and marks the slot as free for a new instance.
@@ -285,12 +285,12 @@ impl FaasPlatform {
     }
 
     fn sample_load_and_rescale(&mut self, context: &mut Context<'_>) {
-        context.set_timer(Timer::TakeAutoscalerSample, context.settings().sample);
+        context.set_timer(Timer::Sample, context.settings().sample_interval);
         let (starting, now) = (saturating_u32(self.warming_up_instance_count()), context.monotonic_time());
         let ready = self.running_instance_count() - starting;
         let scales = self.autoscaler.recompute_desired_instances(ready, starting, now, context.settings());
         if context.settings().uses_autoscaler() {
-            let (potholes, target) = (context.settings().potholes, context.settings().target);
+            let (potholes, target) = (context.settings().potholes, context.settings().target_utilisation);
             let corrected = self.autoscaler.corrected_count(ready, context.settings());
             context.rule("autoscale", || {
                 let remark = match corrected {
@@ -314,10 +314,10 @@ impl FaasPlatform {
             });
         };
         let DispatchedInvocation { slot_index: slot, task, invoked_at } = invocation;
-        context.cancel_timer(Timer::Silence(id));
+        context.cancel_timer(Timer::Invocation(id));
         self.autoscaler.add_cpu_time(cpu_time);
         self.set_slot_state(slot, Idle);
-        context.set_timer(Timer::Idle(slot), context.settings().idle);
+        context.set_timer(Timer::Idle(slot), context.settings().idle_timeout);
         match (task, outcome) {
             (WarmUp, _) => {}
             (Find { client, request, .. }, outcome) => match outcome {
@@ -332,7 +332,7 @@ impl FaasPlatform {
                             context.rule("result", || {
                                 format!("will retry order {id} without counting the timeout as a failure")
                             });
-                            let due = context.monotonic_time() + context.settings().again;
+                            let due = context.monotonic_time() + context.settings().backoff;
                             self.orders_by_due_time.insert((due, id), 0);
                         }
                         _ => self.on_failed_order_attempt(id, invoked_at, context),
@@ -352,7 +352,7 @@ impl FaasPlatform {
             let (node, silence) = (instance_node(slot), silence.rounded());
             format!("gives up on instance {node}, which has not responded for {silence}")
         });
-        context.report_fact(Fact::Silent { instance: instance_node(slot) });
+        context.report_fact(Fact::Unresponsive { instance: instance_node(slot) });
         context.set_timer(Timer::Idle(slot), UNRESPONSIVE_INSTANCE_COOLDOWN);
         self.set_slot_state(slot, Unresponsive);
         match task {
@@ -381,18 +381,19 @@ impl FaasPlatform {
         self.order_store.write(OrderStoreDiskWrite::Failed(order), context);
         let Some(queued) = self.order_store().queue.get(&order) else { return };
         let (runs, word) = (queued.runs, queued.word.clone());
-        let limit = context.settings().runs;
+        let limit = context.settings().max_attempts;
         if runs >= limit {
             context.rule("retry", || {
                 format!("dead-letters order {order} because attempt {runs} of {limit} failed")
             });
             self.order_store.write(OrderStoreDiskWrite::SetsAside(order), context);
-            return context.report_fact(Fact::SetAside { order, word });
+            return context.report_fact(Fact::DeadLettered { order, word });
         }
-        context.report_fact(Fact::Returns { order, runs });
+        context.report_fact(Fact::RetryScheduled { order, runs });
         let (settings, now) = (context.settings(), context.monotonic_time());
-        let backoff = || settings.again * (1 << (runs - 1).min(20));
-        let due = if settings.uses_sqs() { delivered_at + settings.visibility } else { now + backoff() };
+        let backoff = || settings.backoff * (1 << (runs - 1).min(20));
+        let due =
+            if settings.uses_sqs() { delivered_at + settings.visibility_timeout } else { now + backoff() };
         context.rule("retry", || {
             let wait = due.since(now).rounded();
             format!("will retry order {order} in {wait}, because attempt {runs} of {limit} failed")
@@ -414,7 +415,9 @@ impl FaasPlatform {
         let is_due = |orders: &BTreeMap<(Time, _), _>| orders.keys().next().is_some_and(|due| due.0 <= now);
         while self.order_delivery_paused_until <= now && is_due(&self.orders_by_due_time) {
             let mut taken: Vec<(OrderId, u32)> = Vec::new();
-            while saturating_u32(taken.len()) < context.settings().batch && is_due(&self.orders_by_due_time) {
+            while saturating_u32(taken.len()) < context.settings().batch_size
+                && is_due(&self.orders_by_due_time)
+            {
                 let next = self.orders_by_due_time.pop_first();
                 taken.extend(next.map(|((_, order), before)| (order, before)));
             }
@@ -427,7 +430,7 @@ impl FaasPlatform {
             self.order_delivery_paused_until = now + INITIAL_POSTPONEMENT_DELAY;
             context.report_fact(Fact::Throttled { orders: saturating_u32(taken.len()) });
             for (order, before) in taken {
-                if context.settings().potholes.throttled_is_tried || context.settings().uses_sqs() {
+                if context.settings().potholes.count_throttles || context.settings().uses_sqs() {
                     context.rule("poll", || {
                         format!("counts the throttling of order {order} as a failed attempt")
                     });
@@ -442,7 +445,7 @@ impl FaasPlatform {
             }
         }
         if let Some(((at, _), _)) = self.orders_by_due_time.first_key_value() {
-            context.set_timer(Timer::PollQueue, (*at).max(self.order_delivery_paused_until).since(now));
+            context.set_timer(Timer::Poll, (*at).max(self.order_delivery_paused_until).since(now));
         }
     }
 
@@ -450,7 +453,7 @@ impl FaasPlatform {
     /// order) and batches that already await an instance go first, followed by new batches of the orders that are due. A lookup
     /// that has waited longer than the function timeout is refused with HTTP 429 (too many requests).
     fn dispatch_pending_work(&mut self, context: &mut Context<'_>) {
-        let (now, max_wait) = (context.monotonic_time(), context.settings().limit);
+        let (now, max_wait) = (context.monotonic_time(), context.settings().function_timeout);
         while let Some((since, task)) = self.tasks_awaiting_instance.front().cloned() {
             match task {
                 Find { client, request, .. } if now.since(since) > max_wait => {

@@ -27,15 +27,17 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableOrder
 fn fill_instance_view(instance: &FunctionInstance, view: &mut ActorView) {
     let life = instance.state();
     let (headline, changed_by_fact) = match life {
-        InstanceState::NotRunning => ("Not running: the next invocation needs a cold start", "is"),
-        InstanceState::ColdStarting => ("Instance: cold start in progress", "is"),
+        InstanceState::NotRunning => {
+            ("Not running: the next invocation needs a cold start", "instance-state")
+        }
+        InstanceState::ColdStarting => ("Instance: cold start in progress", "instance-state"),
         InstanceState::Busy => ("Instance: running the function", "works"),
         InstanceState::IdleAndWarm => ("Instance: frozen until the next invocation", "works"),
     };
     view.set_heading(life.display_role(), headline);
     view.subline = instance.current_task().map(|task| task.label()).unwrap_or_default();
     view.badge = instance.status_label().to_owned();
-    view.add_field("life", "state", life.label(), changed_by_fact);
+    view.add_field("state", "state", life.label(), changed_by_fact);
 }
 
 fn fill_client_view(client: &Client, view: &mut ActorView) {
@@ -57,7 +59,7 @@ fn fill_platform_view(platform: &FaasPlatform, view: &mut ActorView) {
     view.subline = format!("{} queued, {aside} dead-lettered", pluralize(queue as u64, "order"));
     view.badge = format!("{queue} queued");
     view.add_field("queue", "queued orders", queue, "accepts");
-    view.add_field("aside", "dead-lettered orders", aside, "set-aside");
+    view.add_field("dead-lettered", "dead-lettered orders", aside, "dead-lettered");
     view.add_field("instances", "known instances", platform.running_instance_count(), "instances");
     view.add_field("waiting", "requests waiting for an instance", platform.waiting_task_count(), "");
 }
@@ -67,8 +69,8 @@ fn fill_database_view(database: &Database, view: &mut ActorView) {
     view.set_heading(DATABASE_ROLE, "Database: stores completed orders");
     view.subline = format!("{} in use", pluralize(u64::from(functions + others), "connection"));
     view.badge = format!("{} in use", functions + others);
-    view.add_field("taken", "connections in use", functions + others, "slots");
-    view.add_field("functions", "connections used by functions", functions, "slots");
+    view.add_field("connections", "connections in use", functions + others, "connections");
+    view.add_field("functions", "connections used by functions", functions, "connections");
     view.add_field("waiting", "queries waiting for a connection", database.waiting_query_count(), "waits");
     view.add_field("done", "completed orders", database.order_store().done.len(), "done");
 }
@@ -94,7 +96,7 @@ fn instance_state_if_up(cluster: &Cluster<'_, ServerlessLab>, node: ActorId) -> 
 /// Returns a bar chart of the database's connections. It has a bar for each function instance, one for the clients that query the
 /// database directly, and one for the free connections.
 fn database_connection_gauges(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
-    let (database, slots) = (database_if_up(cluster), cluster.settings.slots);
+    let (database, slots) = (database_if_up(cluster), cluster.settings.max_connections);
     let instances = cluster.settings.instance_nodes().map(|node| {
         let state = instance_state_if_up(cluster, node);
         let held = database.map_or(0, |database| database.connections_held_by(node));
@@ -155,7 +157,7 @@ fn order_queue_table(cluster: &Cluster<'_, ServerlessLab>) -> StatePanel {
             None => TableEntry::new("queued"),
         };
         let done = database_if_up(cluster).is_some_and(|it| it.order_store().done.contains_key(order));
-        let attempts = TableEntry::new(format!("{} of {}", queued.runs, cluster.settings.runs));
+        let attempts = TableEntry::new(format!("{} of {}", queued.runs, cluster.settings.max_attempts));
         let stored = TableEntry::new(if done { "yes" } else { "no" });
         let item = TableEntry::new(queued.word.clone());
         TableRow::with_label(Some(order.client), order, [item, place, attempts, stored])

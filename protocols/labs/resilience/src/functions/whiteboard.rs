@@ -38,13 +38,13 @@ fn legend_entry(name: &str, palette_index: u8) -> DiagramItem {
 }
 
 fn connections_chart(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
-    let limit = cluster.settings.slots;
+    let limit = cluster.settings.max_connections;
     let (functions, others) = database_if_up(cluster).map_or((0, 0), Database::connection_counts);
     let (mut used, mut instances, mut refusals) = (Vec::new(), Vec::new(), Vec::new());
     let mut is_exhausted = functions >= limit;
     for &(at, _, fact) in facts {
         match *fact {
-            Fact::Slots { functions, others } => {
+            Fact::Connections { functions, others } => {
                 is_exhausted |= functions >= limit;
                 used.push((at, functions + others));
             }
@@ -116,8 +116,9 @@ fn scaling_chart_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, fact
 fn connection_holders_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>) -> Panel {
     let (settings, database) = (cluster.settings, database_if_up(cluster));
     let (functions, others) = database.map_or((0, 0), |database| database.connection_counts());
-    let (has_own_pool, is_full) = (settings.potholes.pool_per_instance, functions >= settings.slots);
-    let limit = if has_own_pool { settings.slots } else { settings.pool };
+    let (has_own_pool, is_full) =
+        (settings.potholes.pool_per_instance, functions >= settings.max_connections);
+    let limit = if has_own_pool { settings.max_connections } else { settings.pool_size };
     let meter = |id: ActorId, heading: &str, (value, style): (&str, ItemStyle), segments| {
         let heading = DiagramItem::new(heading, ItemStyle::Plain).selecting(id);
         let value_label = DiagramItem::new(value, style).with_words(&format!("{id} status"));
@@ -230,7 +231,7 @@ fn orders_by_status_panel(cluster: &Cluster<'_>, facts: &TimedFacts<'_>, is_scen
     });
     let reason = match cluster.settings.potholes {
         potholes if potholes.whole_batch => ", because one failure fails its whole batch",
-        potholes if potholes.throttled_is_tried => ", because throttling counts as a failure",
+        potholes if potholes.count_throttles => ", because throttling counts as a failure",
         _ => "",
     };
     let describe = |&(id, item, _)| format!("The valid order {id} ({item}) was dead-lettered{reason}.");

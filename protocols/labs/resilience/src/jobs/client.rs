@@ -2,7 +2,6 @@
 
 use super::job::{JobId, LedgerPage, WorkflowOutcome};
 use super::message::{describe_outcome, describe_payments};
-use super::names::DISPLAY_NAMES;
 use super::{Context, Fact, JobsLab, Message, Settings, Timer, WORKFLOW_SERVICE_NODE};
 use sim::client::UniqueValueGenerator;
 use sim::prelude::*;
@@ -26,7 +25,7 @@ impl ClientState {
     pub fn request_label(&self, request: JobsClientRequest) -> String {
         match request {
             JobsClientRequest::PlaceOrder => format!("order {}", self.last_job_id),
-            JobsClientRequest::Books(page) => format!("books {}", self.page_or_latest(page)),
+            JobsClientRequest::Books(page) => format!("read ledger {}", self.page_or_latest(page)),
         }
     }
 
@@ -45,8 +44,8 @@ impl Requests for ClientState {
         match (verb, args) {
             ("order", []) => Ok(JobsClientRequest::PlaceOrder),
             ("order", _) => Err("order takes only a client, as in “order c1”".to_owned()),
-            ("books", []) => Ok(JobsClientRequest::Books(None)),
-            ("books", [page]) => Ok(JobsClientRequest::Books(Some(LedgerPage::parse(page)?))),
+            ("ledger", []) => Ok(JobsClientRequest::Books(None)),
+            ("ledger", [page]) => Ok(JobsClientRequest::Books(Some(LedgerPage::parse(page)?))),
             _ => Err("ledger takes a client and an optional page, as in “ledger c1 page1”".to_owned()),
         }
     }
@@ -72,7 +71,7 @@ impl Requests for ClientState {
             }
             JobsClientRequest::Books(page) => {
                 let page = self.page_or_latest(*page).to_string();
-                let label = DISPLAY_NAMES.reword(&self.request_label(*request)).into_owned();
+                let label = self.request_label(*request);
                 let id = context.invoke_operation("read", &page, None, label);
                 (id, context.settings().external_service_node(true))
             }
@@ -86,12 +85,12 @@ impl Requests for ClientState {
         context: &mut Context<'_>,
     ) -> Option<Span> {
         if is_retry {
-            context.report_fact(Fact::AsksAgain { what: self.request_label(open.request).into() });
+            context.report_fact(Fact::Retried { what: self.request_label(open.request).into() });
         }
         let number = open.number;
         let message = match open.request {
             JobsClientRequest::PlaceOrder => Message::Order { number, job: self.last_job_id },
-            JobsClientRequest::Books(page) => Message::Books { number, page: self.page_or_latest(page) },
+            JobsClientRequest::Books(page) => Message::Ledger { number, page: self.page_or_latest(page) },
         };
         context.send(open.node, message);
         Some(context.settings().timeout)
@@ -116,7 +115,7 @@ impl Requests for ClientState {
                 // A clean failure is a definite result: nothing was appended to the ledger.
                 (number, outcome, (outcome == OperationOutcome::Failed).then_some(Value::Nil))
             }
-            Message::Found { number, jobs } => {
+            Message::LedgerPage { number, jobs } => {
                 context.note_decision(|| format!("learns that {}", describe_payments(&jobs)));
                 (number, OperationOutcome::Ok, Some(jobs.to_value()))
             }
@@ -134,7 +133,7 @@ impl Requests for ClientState {
 /// Returns the command that a user would type to issue the same operation.
 pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let OperationRecord { client, key, function, .. } = operation;
-    Some(if *function == "append" { format!("order {client}") } else { format!("books {client} {key}") })
+    Some(if *function == "append" { format!("order {client}") } else { format!("ledger {client} {key}") })
 }
 
 /// Validates a user command for a client or for the workflow service.
@@ -158,11 +157,13 @@ mod tests {
         let read = |verb: &str, words: &str| {
             validate_command(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
         };
-        for (verb, words) in [("order", ""), ("books", ""), ("books", "page7"), ("deploy", ""), ("blank", "")]
+        for (verb, words) in
+            [("order", ""), ("ledger", ""), ("ledger", "page7"), ("deploy", ""), ("blank", "")]
         {
             assert_eq!(read(verb, words), Ok(()), "{verb} {words}");
         }
-        for (verb, words) in [("order", "milk"), ("books", "7"), ("books", "page1 page2"), ("deploy", "v2")] {
+        for (verb, words) in [("order", "milk"), ("ledger", "7"), ("ledger", "page1 page2"), ("deploy", "v2")]
+        {
             assert!(read(verb, words).is_err(), "{verb} {words}");
         }
     }
@@ -170,6 +171,6 @@ mod tests {
     #[test]
     fn a_ledger_read_defaults_to_the_page_of_the_latest_order() {
         let customer = ClientState { last_job_id: JobId(9), ..ClientState::default() };
-        assert_eq!(customer.request_label(JobsClientRequest::Books(None)), "books page2");
+        assert_eq!(customer.request_label(JobsClientRequest::Books(None)), "read ledger page2");
     }
 }

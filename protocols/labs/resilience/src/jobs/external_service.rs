@@ -40,9 +40,9 @@ impl ExternalService {
             Message::Use { key, call } => {
                 Message::Used { key, call, known: !self.execute_unless_duplicate_payment(key, call, context) }
             }
-            Message::Books { number, page } => {
+            Message::Ledger { number, page } => {
                 let jobs: Vec<JobId> = self.store.ledger_page(page).iter().map(|line| line.key.job).collect();
-                Message::Found { number, jobs: jobs.into() }
+                Message::LedgerPage { number, jobs: jobs.into() }
             }
             _ => return,
         };
@@ -63,7 +63,7 @@ impl ExternalService {
             context.rule("pay", || {
                 format!("does not charge again, because the idempotency key {key} is in its ledger")
             });
-            context.report_fact(Fact::Knows { job });
+            context.report_fact(Fact::Deduplicated { job });
             return false;
         }
         let write = DiskWrite::Book(key, call);

@@ -1,7 +1,6 @@
 //! The facts that this lab's actors report to monitors, timeline bands, measures and lesson conditions.
 
 use super::job::{Activity, ActivityResult, JobId, PendingTask, WorkflowOutcome};
-use super::names::DISPLAY_NAMES;
 use sim::kit::ordinal;
 use sim::prelude::*;
 
@@ -16,10 +15,10 @@ pub(super) const EMAIL_SERVICE_ROLE: Role = Role::new(RoleCategory::Learner, "ma
 pub enum Fact {
     #[says("{me} starts as the workflow service{}", if *open > 0 { format!(" and recovers {}", pluralize(*open, "open workflow")) } else { String::new() })]
     #[role(WORKFLOW_SERVICE_ROLE)]
-    Keeps { open: u64 },
+    ServiceStarted { open: u64 },
     #[says("{me} {}", if *life > 1 { "restarts as a worker, with no memory of its earlier tasks" } else { "starts as a worker" })]
     #[role(WORKER_ROLE)]
-    Works { life: u32 },
+    WorkerStarted { life: u32 },
     #[says("{me} starts as the {} service", if *pays { "payment" } else { "email" })]
     #[values(if *pays { "pay" } else { "mail" })]
     #[role(if *pays { PAYMENT_SERVICE_ROLE } else { EMAIL_SERVICE_ROLE })]
@@ -30,16 +29,16 @@ pub enum Fact {
     Begins { job: JobId },
     #[says("{me} {}{}", describe_task_assignment(*job, task, *to), format_repeat_count_suffix(*times))]
     #[values(job, to, task, times)]
-    Gives { job: JobId, to: ActorId, task: PendingTask, times: u32 },
+    Delivered { job: JobId, to: ActorId, task: PendingTask, times: u32 },
     /// A task's visibility timeout expired. The service cannot tell whether the worker is dead or slow.
     #[says("{me} times out waiting for worker {from} to finish a task of {}", job.describe())]
     #[matters]
-    Silent { job: JobId, from: ActorId },
+    TimedOut { job: JobId, from: ActorId },
     /// The worker `from` returned its task because it could not reach the payment or email service. The task is requeued, since
     /// another worker may be able to reach that service.
     #[says("{me} requeues a task of {} because {from} cannot reach an external service", job.describe())]
     #[matters]
-    GivenBack { job: JobId, from: ActorId },
+    Requeued { job: JobId, from: ActorId },
     /// The workflow service ignored a task's result from the worker `from`, because another worker finished first or the workflow
     /// was dead-lettered.
     #[says("{me} ignores {from}'s late result for {}", job.describe())]
@@ -60,13 +59,13 @@ pub enum Fact {
     Deploys { version: u32 },
 
     #[says("{me} starts the activity “{call}” of workflow “{job}”")]
-    Takes { job: JobId, call: Activity, at: u32 },
+    ActivityStarted { job: JobId, call: Activity, at: u32 },
     #[says(
         "{me} fails to replay workflow “{job}” because the code calls “{asks}” where the history has \
          “{recorded}”"
     )]
     #[matters]
-    Stops { job: JobId, recorded: Activity, asks: Activity },
+    ReplayMismatch { job: JobId, recorded: Activity, asks: Activity },
     #[says("{me} crashes while running {}", job.describe())]
     #[role(CRASHED_WORKER_ROLE)]
     Dies { job: JobId },
@@ -76,23 +75,22 @@ pub enum Fact {
     Pays { job: JobId, times: u32 },
     #[says("{me} recognises the idempotency key for “{job}” and does not charge again")]
     #[matters]
-    Knows { job: JobId },
+    Deduplicated { job: JobId },
     #[says("{me} emails {} about “{job}”{}", whom.to_string().trim_start_matches("email "), format_repeat_count_suffix(*times))]
     #[values(job, whom, times)]
     #[matters(*times > 1)]
     Mails { job: JobId, whom: Activity, times: u32 },
 
-    #[says("{me} retries the request “{}”", DISPLAY_NAMES.reword(what))]
-    AsksAgain { what: Arc<str> },
-    #[says("{me} gives up on the request “{}”", DISPLAY_NAMES.reword(what))]
+    #[says("{me} retries the request “{}”", what)]
+    Retried { what: Arc<str> },
+    #[says("{me} gives up on the request “{}”", what)]
     #[matters]
     GivesUp { what: Arc<str> },
 
     /// A user command was ignored.
     #[says("{me} ignores the command because {reason}")]
     #[matters]
-    #[named("declined")]
-    CommandIgnored { reason: Arc<str> },
+    Declined { reason: Arc<str> },
 }
 
 fn describe_task_assignment(job: JobId, task: &PendingTask, to: ActorId) -> String {

@@ -5,7 +5,7 @@ use super::measure::measure;
 use sim::prelude::figures::*;
 
 const HISTORY_EVENTS_CURVE_NAME: &str = "events";
-const DELIVERIES_CURVE_NAME: &str = "runs";
+const DELIVERIES_CURVE_NAME: &str = "deliveries";
 
 sim::figures! {
     /// A workflow with n activities has 6n + 5 events: three for each of its n + 1 workflow tasks, three for
@@ -47,7 +47,7 @@ sim::figures! {
 /// final history as y.
 fn history_length_points(email_count_index: u32) -> Vec<CurvePoint> {
     let mails = email_count_index + 1;
-    let experiment = Experiment::new(&super::LAB).set(&format!("load=off later=0 mails={mails}"));
+    let experiment = Experiment::new(&super::LAB).set(&format!("load=off postponed_share=0 emails={mails}"));
     let trace = experiment.command("100ms order c1").run(Span::secs(5));
     let point = trace.facts_of_type().find_map(|(.., fact)| match fact {
         Fact::Ends { events, .. } => Some((0, f64::from(mails + 2), *events as f64)),
@@ -62,11 +62,11 @@ fn history_length_points(email_count_index: u32) -> Vec<CurvePoint> {
 fn deliveries_per_task_points(loss_rate_index: u32) -> Vec<CurvePoint> {
     let lost = loss_rate_index * 10;
     let measures = Experiment::new(&super::LAB)
-        .set("workers=1 clients=8 later=0 thinking=0s think=1ms reads_share=0 rest=1ms rest_most=1ms")
-        .set("hide=200ms deliveries=1000 give_up=600s timeout=60s")
+        .set("workers=1 clients=8 postponed_share=0 model_latency=0s think_time=1ms reads_share=0 backoff=1ms backoff_max=1ms")
+        .set("visibility_timeout=200ms max_deliveries=1000 client_deadline=600s timeout=60s")
         .commands((lost > 0).then(|| format!("1ms link n2→n1 loss {lost}%")))
         .measure(Span::secs(60), measure);
-    vec![(0, f64::from(lost), measures.given)]
+    vec![(0, f64::from(lost), measures.deliveries_per_task)]
 }
 
 #[cfg(test)]

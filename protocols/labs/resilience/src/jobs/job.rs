@@ -215,7 +215,7 @@ impl Job {
 pub struct IdempotencyKey {
     pub job: JobId,
     pub step: u32,
-    /// Zero normally. Under the `key_per_try` pothole (an injected bug), it is a random number that gives each attempt a
+    /// Zero normally. Under the `key_per_attempt` pothole (an injected bug), it is a random number that gives each attempt a
     /// different key.
     pub salt: u16,
 }

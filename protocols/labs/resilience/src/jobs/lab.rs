@@ -25,7 +25,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
 pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     CommandSpec::request("order", "order c1", "The client places an order, which starts a new workflow."),
     CommandSpec::request(
-        "books",
+        "ledger",
         "ledger c1 [page1]",
         "The client reads a page of the payment ledger; by default, the page with its latest order.",
     ),
@@ -46,7 +46,10 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 /// Returns the kinds of fault that the lab claims to tolerate, which are also the ones injected at random. They are the standard
 /// set, plus code deployments and poison orders (which crash their workers).
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
-    ToleratedFaults::standard().with(&[FaultClass::Verb("blank n1"), FaultClass::Verb("deploy n1")])
+    ToleratedFaults::standard().with(&[
+        FaultClass::Verb { text: "blank n1", stream: 0xde81_e8ac_ee6b_4113 },
+        FaultClass::Verb { text: "deploy n1", stream: 0x6655_e91d_a69c_df77 },
+    ])
 }
 
 /// Returns the guarantees that the lab claims under these settings. It always claims linearizability, that no order is paid for
@@ -58,14 +61,14 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |guarantee| GuaranteeClaim::always(guarantee, faults);
     let of = |invariant: Invariant| always(invariant.name());
-    let mut claims = vec![always("linearizable"), of(PaidAtMostOnce)];
+    let mut claims = vec![always("linearizable"), of(AtMostOncePayment)];
     // A limit on retries can abandon a job between its payment and its mails.
-    claims.extend((settings.retries == RetryPolicy::Unlimited).then(|| of(EmailedAtLeastOnce)));
-    claims.push(of(ReplayMatchesHistory));
+    claims.extend((settings.retries == RetryPolicy::Unlimited).then(|| of(AtLeastOnceEmail)));
+    claims.push(of(DeterministicReplay));
     if settings.can_guarantee_completion() {
-        claims.extend([EveryWorkflowEnds, PoisonJobIsolated, NoDuplicateEmailIfNoFault].map(of));
+        claims.extend([Termination, PoisonIsolation, NoNeedlessDuplicates].map(of));
         // A client that has just given up waits for its think time before it sends a new request.
-        let bound = settings.max_client_recovery_time() + settings.think * 2;
+        let bound = settings.max_client_recovery_time() + settings.think_time * 2;
         claims.push(GuaranteeClaim::liveness(bound, false, faults));
     }
     claims
@@ -75,9 +78,9 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
     if [
         "progress",
-        Invariant::EveryWorkflowEnds.name(),
-        Invariant::PoisonJobIsolated.name(),
-        Invariant::NoDuplicateEmailIfNoFault.name(),
+        Invariant::Termination.name(),
+        Invariant::PoisonIsolation.name(),
+        Invariant::NoNeedlessDuplicates.name(),
     ]
     .contains(&guarantee)
     {
@@ -124,8 +127,15 @@ mod tests {
         };
         assert_eq!(claimed(&[]).len(), 8);
         assert!(claimed(&["load=off"]).contains(&"progress"));
-        for set in ["hide=20ms", "resend=10ms", "hands=1", "give_up=1s", "restart=10s"] {
-            let left = ["linearizable", "paid once", "mailed at least once", "replay agrees"];
+        for set in [
+            "visibility_timeout=20ms",
+            "call_timeout=10ms",
+            "worker_slots=1",
+            "client_deadline=1s",
+            "restart_time=10s",
+        ] {
+            let left =
+                ["linearizable", "at-most-once-payment", "at-least-once-email", "deterministic-replay"];
             assert_eq!(claimed(&[set]), left, "{set}");
         }
     }

@@ -8,18 +8,18 @@ use sim::kit::ResponseStats;
 sim::measures! {
     |trace, end|
     let answers = ResponseStats::from_trace(trace, end, |order| order.is_ok() && order.function == "append");
-    let deliveries = count_facts!(trace, Fact::Gives { .. });
+    let deliveries = count_facts!(trace, Fact::Delivered { .. });
 
     /// Workflows completed per second.
-    done in "1/s" = count_facts!(trace, Fact::Ends { end: WorkflowOutcome::Completed, .. }) / end.seconds();
+    completed in "1/s" = count_facts!(trace, Fact::Ends { end: WorkflowOutcome::Completed, .. }) / end.seconds();
     /// The number of workflows that were dead-lettered.
-    aside = count_facts!(trace, Fact::Ends { end, .. } if *end != WorkflowOutcome::Completed);
+    dead_lettered = count_facts!(trace, Fact::Ends { end, .. } if *end != WorkflowOutcome::Completed);
     /// Payments for an order that had already been paid for.
-    paid_again = count_facts!(trace, Fact::Pays { times: 2.., .. });
+    duplicate_payments = count_facts!(trace, Fact::Pays { times: 2.., .. });
     /// Emails that the recipient had already received.
-    mailed_again = count_facts!(trace, Fact::Mails { times: 2.., .. });
+    duplicate_emails = count_facts!(trace, Fact::Mails { times: 2.., .. });
     /// The mean number of times that each task was delivered to a worker.
-    given = deliveries / (deliveries - count_facts!(trace, Fact::Gives { times: 2.., .. }));
+    deliveries_per_task = deliveries / (deliveries - count_facts!(trace, Fact::Delivered { times: 2.., .. }));
     /// The median time to complete an order.
     latency_p50 in "ms" = answers.latency_percentile_ms(50);
     /// The 99th percentile of the time to complete an order.
@@ -32,6 +32,6 @@ sim::plots! {
     /// How many times the most recently delivered task has been delivered. This stays at 1 while workers
     /// report their results in time.
     "tries": "Deliveries per task" in "deliveries" {
-        "given out" => PlottedQuantity::fact_value_total("gives", 3),
+        "deliveries" => PlottedQuantity::fact_value_total("delivered", 3),
     }
 }

@@ -23,11 +23,11 @@ pub enum Message {
     #[says("run {job}")]
     #[detail("replay {} with code version {version} (history: {})", job.describe(), format_activities(steps))]
     #[asks]
-    Run { job: JobId, at: u32, version: u32, steps: Arc<[RecordedActivity]> },
+    WorkflowTask { job: JobId, at: u32, version: u32, steps: Arc<[RecordedActivity]> },
     #[says("{}", activity_label(*call))]
     #[detail("activity {} of workflow “{job}”: {call}", at + 1)]
     #[asks]
-    Do { job: JobId, at: u32, call: Activity },
+    ActivityTask { job: JobId, at: u32, call: Activity },
     /// A worker acknowledges a task, so that it will not be redelivered.
     #[says("ack")]
     #[detail("acknowledges the task of workflow “{job}”, so the service can delete it from the queue")]
@@ -36,23 +36,23 @@ pub enum Message {
     /// `free` is how many more tasks the worker can take.
     #[says("{}", match next { ReplayOutcome::Do(call) => activity_label(*call), ReplayOutcome::Completed => "complete", ReplayOutcome::Stop { .. } => "replay error" })]
     #[detail("workflow “{job}” {next}")]
-    Next { job: JobId, at: u32, next: ReplayOutcome, free: u32 },
+    WorkflowResult { job: JobId, at: u32, next: ReplayOutcome, free: u32 },
     /// A worker reports `answer`, the result of the workflow's activity with index `at`. `free` is how many more tasks the worker
     /// can take.
     #[says("{answer}")]
     #[detail("result of activity {} of workflow “{job}”: {answer}", at + 1)]
-    Report { job: JobId, at: u32, answer: ActivityResult, free: u32 },
+    ActivityResult { job: JobId, at: u32, answer: ActivityResult, free: u32 },
     /// A worker returns the activity with index `at` to the workflow service, because the payment or email service is not
     /// responding. `free` is how many more tasks the worker can take.
     #[says("nack")]
     #[detail("returns activity {} of workflow “{job}” to the queue because an external service is not responding", at + 1)]
-    GiveBack { job: JobId, at: u32, free: u32 },
+    Nack { job: JobId, at: u32, free: u32 },
     /// A worker's heartbeat. `tasks` lists the activities that it is running, as (workflow, activity index), and `free` is how
     /// many more tasks it can take.
     #[says("heartbeat")]
     #[detail("the worker is running {} and has room for {}", join_or_fallback(tasks.iter().map(|(job, _)| job), ", ", "no tasks"), pluralize(u64::from(*free), "more task"))]
     #[routine]
-    Here { tasks: Arc<[(JobId, u32)]>, free: u32 },
+    Heartbeat { tasks: Arc<[(JobId, u32)]>, free: u32 },
 
     #[named(if *call == Activity::Pay { "pay" } else { "mail" })]
     #[says("{} {key}", activity_label(*call))]
@@ -66,10 +66,10 @@ pub enum Message {
     #[says("read {page}")]
     #[detail("request {number}: read {page} of the payment ledger")]
     #[asks]
-    Books { number: u64, page: LedgerPage },
+    Ledger { number: u64, page: LedgerPage },
     #[says("{} paid", jobs.len())]
     #[detail("response to request {number}: {}", describe_payments(jobs))]
-    Found { number: u64, jobs: Arc<[JobId]> },
+    LedgerPage { number: u64, jobs: Arc<[JobId]> },
 }
 
 /// A short name for an activity, for message labels.

@@ -92,19 +92,14 @@ impl Actor {
 pub enum Timer {
     /// The timer for the workflow with this ID. At the workflow service, it ends a visibility timeout, a backoff or a sleep. At a
     /// worker, it ends the simulated wait for an `AskAiModel` activity, or times out a call to the payment or email service.
-    Job(u64),
+    Task(u64),
     /// A worker sends its next heartbeat.
-    #[named("beat")]
     Heartbeat,
     /// A crashed worker process restarts.
-    #[named("rise")]
-    WorkerRestart,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Restart,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(

@@ -74,8 +74,8 @@ impl sim::Monitor<JobsLab> for Monitor {
         Self {
             can_jobs_finish_in_time: settings.can_guarantee_completion(),
             max_job_completion_time: settings.max_client_recovery_time(),
-            max_deliveries: settings.deliveries,
-            emails_per_job: settings.mails,
+            max_deliveries: settings.max_deliveries,
+            emails_per_job: settings.emails,
             ..Self::default()
         }
     }
@@ -90,19 +90,19 @@ impl sim::Monitor<JobsLab> for Monitor {
                 self.open_jobs.insert(*job, OpenJob::new(at, 0));
                 self.clear_dead_letter_mark(*job);
             }
-            Fact::Gives { job, times, .. } => self.update_open_job(job, |open| open.deliveries = *times),
-            Fact::Takes { job, at, .. } => self.update_open_job(job, |open| {
+            Fact::Delivered { job, times, .. } => self.update_open_job(job, |open| open.deliveries = *times),
+            Fact::ActivityStarted { job, at, .. } => self.update_open_job(job, |open| {
                 let before = open.latest_activity_index_with_worker.replace((*at, id));
                 let is_shared = before.is_some_and(|(step, other)| step == *at && other != id);
-                report.goal_reached_if(is_shared, Invariant::SometimesTaskOnTwoWorkers);
+                report.goal_reached_if(is_shared, Invariant::TwoWorkersRunSameActivity);
             }),
-            Fact::GivenBack { job, .. } => {
+            Fact::Requeued { job, .. } => {
                 self.update_open_job(job, |open| open.latest_activity_index_with_worker = None)
             }
             Fact::Ends { job, end, .. } => self.on_job_ended(*job, *end, report),
             Fact::Pays { job, times } if *times > 1 => {
                 let often = if *times == 2 { "twice".to_owned() } else { format!("{times} times") };
-                report.violation(Invariant::PaidAtMostOnce, format!("order “{job}” was paid for {often}"));
+                report.violation(Invariant::AtMostOncePayment, format!("order “{job}” was paid for {often}"));
                 concerns_job(*job, report);
             }
             Fact::Pays { job, .. } => {
@@ -118,10 +118,10 @@ impl sim::Monitor<JobsLab> for Monitor {
                     self.check_duplicate_email(at, *job, *whom, report);
                 }
             }
-            Fact::Stops { job, recorded, asks } => {
+            Fact::ReplayMismatch { job, recorded, asks } => {
                 let sentence =
                     format!("on replay, workflow “{job}” called “{asks}” where its history has “{recorded}”");
-                report.violation(Invariant::ReplayMatchesHistory, sentence);
+                report.violation(Invariant::DeterministicReplay, sentence);
                 concerns_job(*job, report);
                 report.concerns(&id);
             }
@@ -182,7 +182,7 @@ impl sim::Monitor<JobsLab> for Monitor {
     fn set(&mut self, settings: &Settings) {
         self.can_jobs_finish_in_time &= settings.can_guarantee_completion();
         self.max_job_completion_time = self.max_job_completion_time.max(settings.max_client_recovery_time());
-        self.max_deliveries = self.max_deliveries.max(settings.deliveries);
+        self.max_deliveries = self.max_deliveries.max(settings.max_deliveries);
     }
 
     fn due(&self) -> Option<Time> {
@@ -243,7 +243,7 @@ impl Monitor {
         let mut emails = (0..self.emails_per_job).map(Activity::Mail);
         if let Some(missing) = emails.find(|call| mailed & email_recipient_bit(*call) == 0) {
             let sentence = format!("workflow “{job}” {status}, and its activity “{missing}” never ran");
-            report.violation(Invariant::EmailedAtLeastOnce, sentence);
+            report.violation(Invariant::AtLeastOnceEmail, sentence);
             // The activity is not named, because every workflow sends the same emails.
             concerns_job(job, report);
         }
@@ -262,7 +262,7 @@ impl Monitor {
                 "the activity “{email}” ran more than once within {ago} of the start of workflow “{job}”, \
                  although there was no fault"
             );
-            report.violation(Invariant::NoDuplicateEmailIfNoFault, sentence);
+            report.violation(Invariant::NoNeedlessDuplicates, sentence);
             concerns_job(job, report);
         }
     }
@@ -285,7 +285,7 @@ impl Monitor {
                 let (poison, times) = (job.describe(), open.deliveries);
                 let sentence =
                     format!("{poison} has been delivered {times} times and is still not dead-lettered");
-                report.violation(Invariant::EveryWorkflowEnds, sentence);
+                report.violation(Invariant::Termination, sentence);
                 concerns_job(*job, report);
             }
             return;
@@ -294,13 +294,13 @@ impl Monitor {
             let (poison, times) = (poison_job.describe(), open.deliveries);
             let sentence =
                 format!("workflow “{job}” is still waiting, while {poison} has been delivered {times} times");
-            report.violation(Invariant::PoisonJobIsolated, sentence);
+            report.violation(Invariant::PoisonIsolation, sentence);
             concerns_job(poison_job, report);
         } else {
             let sentence = format!(
                 "workflow “{job}” has neither completed nor been dead-lettered, long after all faults have healed"
             );
-            report.violation(Invariant::EveryWorkflowEnds, sentence);
+            report.violation(Invariant::Termination, sentence);
         }
         concerns_job(job, report);
         if self.can_jobs_finish_in_time && self.side_effects_of(job).is_paid {
@@ -347,7 +347,7 @@ mod tests {
         assert!(violations_after(&told).is_empty());
         assert_eq!(
             violations_after(&[&begun[..], &[(1, ends())]].concat()),
-            [Invariant::EmailedAtLeastOnce.name()]
+            [Invariant::AtLeastOnceEmail.name()]
         );
     }
 
@@ -359,17 +359,17 @@ mod tests {
         assert!(violations_after(&[begun.clone(), aside.clone()]).is_empty());
         assert_eq!(
             violations_after(&[begun.clone(), pays.clone(), aside.clone()]),
-            [Invariant::EmailedAtLeastOnce.name()]
+            [Invariant::AtLeastOnceEmail.name()]
         );
-        assert_eq!(violations_after(&[begun, aside, pays]), [Invariant::EmailedAtLeastOnce.name()]);
+        assert_eq!(violations_after(&[begun, aside, pays]), [Invariant::AtLeastOnceEmail.name()]);
     }
 
     #[test]
     fn a_duplicate_email_without_a_fault_is_a_violation() {
         let twice = [(20, Fact::Begins { job: MILK }), (20, mail(CUSTOMER, 1)), (21, mail(CUSTOMER, 2))];
-        assert_eq!(violations_after(&twice), [Invariant::NoDuplicateEmailIfNoFault.name()]);
+        assert_eq!(violations_after(&twice), [Invariant::NoNeedlessDuplicates.name()]);
         let early = twice.clone().map(|(_, fact)| (1, fact));
-        assert_eq!(violations_after(&early), [Invariant::NoDuplicateEmailIfNoFault.name()]);
+        assert_eq!(violations_after(&early), [Invariant::NoNeedlessDuplicates.name()]);
         let dies = (19, Fact::Dies { job: JobId::nth_poison_job(0) });
         assert!(violations_after(&[&[dies], &twice[..]].concat()).is_empty());
     }
@@ -386,7 +386,7 @@ mod tests {
                 .and_then(|open| open.latest_activity_index_with_worker)
                 .map(|(_, who)| who.number())
         };
-        let takes = Fact::Takes { job: MILK, call: CUSTOMER, at: 2 };
+        let takes = Fact::ActivityStarted { job: MILK, call: CUSTOMER, at: 2 };
         worker_after(1, MonitorEvent::Fact(&Fact::Begins { job: MILK }));
         assert_eq!(worker_after(2, MonitorEvent::Fact(&takes)), Some(2));
         assert_eq!(worker_after(3, MonitorEvent::Crashed), Some(2));
@@ -394,7 +394,7 @@ mod tests {
         assert_eq!(worker_after(3, MonitorEvent::Fact(&takes)), Some(3));
         assert_eq!(worker_after(3, MonitorEvent::Fact(&Fact::Dies { job: JobId::nth_poison_job(0) })), None);
         assert_eq!(worker_after(4, MonitorEvent::Fact(&takes)), Some(4));
-        let back = Fact::GivenBack { job: MILK, from: ActorId::node(4) };
+        let back = Fact::Requeued { job: MILK, from: ActorId::node(4) };
         assert_eq!(worker_after(1, MonitorEvent::Fact(&back)), None);
     }
 
@@ -402,7 +402,7 @@ mod tests {
     fn stuck_jobs_and_blocking_poison_jobs_are_reported() {
         let begun = (0, Fact::Begins { job: MILK });
         let later = (60, Fact::Deploys { version: 2 });
-        assert_eq!(violations_after(&[begun.clone(), later.clone()]), [Invariant::EveryWorkflowEnds.name()]);
+        assert_eq!(violations_after(&[begun.clone(), later.clone()]), [Invariant::Termination.name()]);
         assert!(
             violations_after(&[
                 begun.clone(),
@@ -416,7 +416,7 @@ mod tests {
         let (job, to, task) = (JobId::nth_poison_job(0), ActorId::node(2), PendingTask::ReplayWorkflow);
         let poison = [
             (1, Fact::Begins { job }),
-            (59, Fact::Gives { job, to, task, times: 40 }),
+            (59, Fact::Delivered { job, to, task, times: 40 }),
             (59, Fact::Dies { job }),
         ];
         let all = [&[begun], &poison[..], &[later]].concat();
@@ -424,7 +424,7 @@ mod tests {
         broken.dedup();
         assert_eq!(
             broken,
-            [Invariant::PoisonJobIsolated.name(), Invariant::EveryWorkflowEnds.name()],
+            [Invariant::PoisonIsolation.name(), Invariant::Termination.name()],
             "nor is the blank one set aside"
         );
     }

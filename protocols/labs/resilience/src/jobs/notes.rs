@@ -7,14 +7,14 @@ use sim::Parameters;
 /// says what the run will actually do.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let settings = Settings::read(parameters);
-    let Settings { rest, rest_most, hide, deliveries, .. } = settings;
+    let Settings { backoff, backoff_max, visibility_timeout, max_deliveries, .. } = settings;
     let hidden = settings.effective_visibility_timeout();
     sim::notes! {
-        rest > rest_most =>
-            "backoff={rest} exceeds backoff_max={rest_most}, so every backoff lasts {rest_most}.",
-        hidden != hide =>
-            "short_visibility=on overrides visibility_timeout={hide}, so the visibility timeout is {hidden}.",
-        settings.potholes.poison =>
-            "no_dead_letter_queue=on overrides max_deliveries={deliveries}, so every task is redelivered forever.",
+        backoff > backoff_max =>
+            "backoff={backoff} exceeds backoff_max={backoff_max}, so every backoff lasts {backoff_max}.",
+        hidden != visibility_timeout =>
+            "short_visibility=on overrides visibility_timeout={visibility_timeout}, so the visibility timeout is {hidden}.",
+        settings.potholes.no_dead_letter_queue =>
+            "no_dead_letter_queue=on overrides max_deliveries={max_deliveries}, so every task is redelivered forever.",
     }
 }

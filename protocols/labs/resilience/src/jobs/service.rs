@@ -65,7 +65,7 @@ pub struct WorkflowService {
 impl WorkflowService {
     pub fn start(store: &DurableJobStore, context: &mut Context<'_>) -> Self {
         let mut service = Self { store: store.clone(), ..Self::default() };
-        context.report_fact(Fact::Keeps { open: store.open_jobs().count() as u64 });
+        context.report_fact(Fact::ServiceStarted { open: store.open_jobs().count() as u64 });
         context.settle_goals(|goal: &PendingChange| {
             Some(match goal.0 {
                 Change::CodeVersion(version) if store.workflow_code_version() >= version => {
@@ -99,7 +99,7 @@ impl WorkflowService {
         match (job.pending_task(), job.to) {
             (WaitForTimer, _) => {
                 // Cap the wait at one full sleep, in case the wall clock was set back.
-                let left = job.due.since(context.wall_clock()).min(context.settings().pause);
+                let left = job.due.since(context.wall_clock()).min(context.settings().postpone_time);
                 if left == Span::ZERO {
                     context.report_fact(Fact::Overdue { job: id });
                     return self.fire_workflow_timer(id, context);
@@ -131,11 +131,11 @@ impl WorkflowService {
         context: &mut Context<'_>,
     ) {
         self.task_states.insert(job, state);
-        context.set_timer(Timer::Job(job.0), timeout);
+        context.set_timer(Timer::Task(job.0), timeout);
     }
 
     fn enqueue_task(&mut self, job: JobId, context: &mut Context<'_>) {
-        context.cancel_timer(Timer::Job(job.0));
+        context.cancel_timer(Timer::Task(job.0));
         if self.task_states.insert(job, Queued) != Some(Queued) {
             self.task_queue.push_back(job);
         }
@@ -144,7 +144,7 @@ impl WorkflowService {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(Timer::Job(job)) => self.on_job_timer(JobId(job), context),
+            Event::Timer(Timer::Task(job)) => self.on_job_timer(JobId(job), context),
             Event::Synced(sync) => {
                 context.settle_goals(|goal: &PendingChange| {
                     (goal.1 == Some(sync)).then_some(GoalOutcome::Reached)
@@ -159,7 +159,7 @@ impl WorkflowService {
             Event::LabCommand { verb, .. } if &*verb == "blank" => {
                 if self.task_states.keys().filter(|job| job.is_poison()).count() >= MAX_OPEN_POISON_JOBS {
                     let reason = format!("{MAX_OPEN_POISON_JOBS} blank orders are already open").into();
-                    return context.report_fact(Fact::CommandIgnored { reason });
+                    return context.report_fact(Fact::Declined { reason });
                 }
                 let job = self.store.next_poison_job_id();
                 self.start_job(job, None, context);
@@ -187,7 +187,7 @@ impl WorkflowService {
                 }),
                 None => self.start_job(job, Some((from, number)), context),
             },
-            Message::Here { tasks, free } => {
+            Message::Heartbeat { tasks, free } => {
                 self.record_worker_capacity(from, free, context);
                 if !context.settings().potholes.short_visibility {
                     // The worker may still be running an earlier activity that another worker completed. That must not extend
@@ -199,7 +199,7 @@ impl WorkflowService {
                         context.rule("heartbeat", || {
                             format!("hides {from}'s task for “{job}” for another {timeout}")
                         });
-                        context.set_timer(Timer::Job(job.0), timeout);
+                        context.set_timer(Timer::Task(job.0), timeout);
                     }
                 }
             }
@@ -211,20 +211,20 @@ impl WorkflowService {
                     format!("will never redeliver the pending task of {workflow}, because {from} sent an acknowledgement")
                 });
                 context.concerns(&job);
-                context.cancel_timer(Timer::Job(job.0));
+                context.cancel_timer(Timer::Task(job.0));
                 self.apply_and_persist(DiskWrite::Acknowledge(job, from), context);
                 self.task_states.insert(job, Acknowledged(from));
             }
-            Message::GiveBack { job, at, free } => {
+            Message::Nack { job, at, free } => {
                 self.record_worker_capacity(from, free, context);
                 if self.is_activity_assigned_to(from, job, at) {
-                    context.report_fact(Fact::GivenBack { job, from });
+                    context.report_fact(Fact::Requeued { job, from });
                     self.apply_and_persist(DiskWrite::GiveBack(job), context);
                     let backoff = context.settings().redelivery_backoff(1);
                     self.set_task_state_with_timeout(job, BackingOff, backoff, context);
                 }
             }
-            Message::Next { job, at, next, free } => {
+            Message::WorkflowResult { job, at, next, free } => {
                 self.prefer_newly_freed_worker(from, free, context);
                 if self.pending_task_at_index(job, at) != Some(ReplayWorkflow) {
                     context.rule("decide", || {
@@ -234,7 +234,7 @@ impl WorkflowService {
                 }
                 self.on_replay_result(job, next, context);
             }
-            Message::Report { job, at, answer, free } => {
+            Message::ActivityResult { job, at, answer, free } => {
                 self.prefer_newly_freed_worker(from, free, context);
                 let Some(Step(call)) = self.pending_task_at_index(job, at) else {
                     context.rule("record", || {
@@ -305,7 +305,7 @@ impl WorkflowService {
         context.rule("decide", || format!("learns that workflow “{job}” {next}"));
         match next {
             ReplayOutcome::Do(Activity::Sleep) => {
-                let pause = context.settings().pause;
+                let pause = context.settings().postpone_time;
                 self.apply_and_persist(DiskWrite::Wait(job, context.wall_clock() + pause), context);
                 self.set_task_state_with_timeout(job, Sleeping, pause, context);
             }
@@ -322,7 +322,7 @@ impl WorkflowService {
                     format!("keeps workflow “{job}” open because a later replay may match its history")
                 });
                 self.apply_and_persist(DiskWrite::GiveBack(job), context);
-                let backoff = context.settings().rest_most.max(context.settings().hide);
+                let backoff = context.settings().backoff_max.max(context.settings().visibility_timeout);
                 self.set_task_state_with_timeout(job, BackingOff, backoff, context);
             }
         }
@@ -345,7 +345,7 @@ impl WorkflowService {
     fn end_job(&mut self, job: JobId, end: WorkflowOutcome, context: &mut Context<'_>) {
         self.apply_and_persist(DiskWrite::End(job, end), context);
         self.remove_task(job);
-        context.cancel_timer(Timer::Job(job.0));
+        context.cancel_timer(Timer::Task(job.0));
         let events = self.store.job(job).map_or(0, |job| job.history.len() as u64);
         context.report_fact(Fact::Ends { job, end, events });
         self.reply_to_client(job, context);
@@ -378,9 +378,9 @@ impl WorkflowService {
         let given = self.store.job(job).map_or(0, |job| job.given);
         let is_first_task = self.pending_task_at_index(job, 0) == Some(ReplayWorkflow);
         let is_limited = is_first_task || context.settings().retries == RetryPolicy::Limited;
-        let limit = context.settings().deliveries;
-        context.report_fact(Fact::Silent { job, from });
-        if context.settings().potholes.poison {
+        let limit = context.settings().max_deliveries;
+        context.report_fact(Fact::TimedOut { job, from });
+        if context.settings().potholes.no_dead_letter_queue {
             context.rule("timeout", || {
                 let lapse = match is_limited && given >= limit {
                     true => format!("ignoring the limit of {limit}"),
@@ -423,11 +423,16 @@ impl WorkflowService {
             let (at, task) = (job.completed_activity_count(), job.pending_task());
             let message = match task {
                 ReplayWorkflow => {
-                    let newest = context.settings().potholes.deploy_over;
+                    let newest = context.settings().potholes.no_versioning;
                     let version = if newest { self.store.workflow_code_version() } else { job.version };
-                    Message::Run { job: id, at, version, steps: job.completed_activities().collect() }
+                    Message::WorkflowTask {
+                        job: id,
+                        at,
+                        version,
+                        steps: job.completed_activities().collect(),
+                    }
                 }
-                Step(call) => Message::Do { job: id, at, call },
+                Step(call) => Message::ActivityTask { job: id, at, call },
                 WaitForTimer | NoTask => continue,
             };
             let (timeout, times) = (context.settings().effective_visibility_timeout(), job.given + 1);
@@ -435,14 +440,14 @@ impl WorkflowService {
                 let workflow = id.describe();
                 let delivery = format!("delivers “{task}” of {workflow} to {worker} (delivery {times})");
                 match &message {
-                    Message::Run { version, .. } if *version != job.version => {
+                    Message::WorkflowTask { version, .. } if *version != job.version => {
                         format!("{delivery} with version {version} instead of version {}", job.version)
                     }
                     _ => format!("{delivery} and hides the task for {timeout}"),
                 }
             });
             context.concerns(&(id, worker));
-            context.report_fact(Fact::Gives { job: id, to: worker, task, times });
+            context.report_fact(Fact::Delivered { job: id, to: worker, task, times });
             // No guarantee depends on the delivery count, so it gets no fsync of its own and becomes durable with the next write.
             let write = DiskWrite::Give(id, worker);
             self.store.apply(&write);
@@ -456,7 +461,7 @@ impl WorkflowService {
     /// with the most free slots among those that reported within the visibility timeout. `previous`, the worker that last had the
     /// task, is chosen only as a last resort.
     fn pick_worker(&mut self, previous: Option<ActorId>, context: &Context<'_>) -> Option<ActorId> {
-        let (now, timeout) = (context.monotonic_time(), context.settings().hide);
+        let (now, timeout) = (context.monotonic_time(), context.settings().visibility_timeout);
         let is_free = |it: &&mut WorkerCapacity| it.free_slots > 0 && now.since(it.reported_at) <= timeout;
         let order = |it: &&mut WorkerCapacity| (Some(it.worker) != previous, it.free_slots);
         let candidates = self.worker_capacities.iter_mut().filter(is_free);

@@ -18,31 +18,31 @@ pub struct Settings {
     pub clients: u16,
     /// How many emails each workflow sends: first to the customer, then to the store, then to other recipients.
     #[count(2, 1..=8, "emails")]
-    pub mails: u8,
+    pub emails: u8,
     /// The maximum number of activities that a worker runs at once.
     #[count(16, 1..=64, "activities")]
-    pub hands: u32,
+    pub worker_slots: u32,
     /// How long the model takes to make a decision or write an email.
     #[span(100ms, 0s..=60s)]
     #[live]
-    pub thinking: Span,
+    pub model_latency: Span,
     /// The percentage of orders that the model decides to postpone.
     #[count(25, 0..=100, "%")]
     #[live]
-    pub later: u64,
+    pub postponed_share: u64,
     /// How long a postponed order's workflow sleeps.
     #[span(300ms, 0s..=600s)]
-    pub pause: Span,
+    pub postpone_time: Span,
     /// How long a delivered task stays hidden from other workers, unless its worker extends that time with a heartbeat.
     #[span(400ms, 1ms..=600s)]
-    pub hide: Span,
+    pub visibility_timeout: Span,
     /// The backoff before a task is redelivered. It doubles each time the task times out. Temporal's default is 1 s.
     #[span(50ms, 0s..=60s)]
-    pub rest: Span,
+    pub backoff: Span,
     /// The maximum backoff before a task is redelivered. Temporal's default is 100 s.
     #[span(400ms, 0s..=600s)]
     #[once(&[(3, ParameterValue::Span(Span::secs(2)))])]
-    pub rest_most: Span,
+    pub backoff_max: Span,
     /// How often the tasks of a started workflow are retried: “unlimited” retries forever, as Temporal does by default,
     /// and “limited” stops after max_deliveries. With a limit, a workflow can be dead-lettered after it has taken its
     /// payment.
@@ -58,14 +58,14 @@ pub struct Settings {
     /// applies only to a workflow's first task, before any payment. Temporal has no such limit.
     #[count(3, 1..=1000, "times")]
     #[live]
-    pub deliveries: u32,
+    pub max_deliveries: u32,
     /// How long a worker waits for the payment or email service before it retries.
     #[span(200ms, 5ms..=60s)]
-    pub resend: Span,
+    pub call_timeout: Span,
     /// How long a worker process takes to restart after it crashes.
     #[span(200ms, 1ms..=60s)]
     #[live]
-    pub restart: Span,
+    pub restart_time: Span,
     #[common(5ms)]
     pub latency_min: Span,
     #[common(10ms)]
@@ -75,17 +75,17 @@ pub struct Settings {
     #[common]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common(600ms)]
-    pub think: Span,
+    pub think_time: Span,
     #[common(30)]
     pub reads_share: u64,
     #[common]
     pub timeout: Span,
     #[common(8s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -110,38 +110,26 @@ pub enum ReplayMismatchPolicy {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The worker generates a new idempotency key for each attempt, so the payment service cannot recognise a retry.
-    #[breaks("New idempotency key per attempt", PaidAtMostOnce, "linearizable")]
-    pub key_per_try: bool,
+    #[breaks("New idempotency key per attempt", AtMostOncePayment, "linearizable")]
+    pub key_per_attempt: bool,
     /// A worker acknowledges a task as soon as it receives it, so the task is lost if the worker crashes before
     /// finishing.
-    #[breaks("Acknowledge before processing", EveryWorkflowEnds, EmailedAtLeastOnce, "progress")]
+    #[breaks("Acknowledge before processing", Termination, AtLeastOnceEmail, "progress")]
     pub ack_first: bool,
     /// The visibility timeout is half the model's latency and heartbeats do not extend it, so tasks are redelivered
     /// while they are still running.
-    #[breaks("Visibility timeout too short", NoDuplicateEmailIfNoFault)]
+    #[breaks("Visibility timeout too short", NoNeedlessDuplicates)]
     pub short_visibility: bool,
     /// The workflow code iterates over a hash map of email recipients, so each replay can call the activities in a
     /// different order.
-    #[breaks(
-        "Iterate over a hash map",
-        ReplayMatchesHistory,
-        EveryWorkflowEnds,
-        EmailedAtLeastOnce,
-        "progress"
-    )]
+    #[breaks("Iterate over a hash map", DeterministicReplay, Termination, AtLeastOnceEmail, "progress")]
     pub map_order: bool,
     /// A deployment also switches running workflows to the new code, which may not match their histories.
-    #[breaks(
-        "Deploy without versioning",
-        ReplayMatchesHistory,
-        EveryWorkflowEnds,
-        EmailedAtLeastOnce,
-        "progress"
-    )]
-    pub deploy_over: bool,
+    #[breaks("Deploy without versioning", DeterministicReplay, Termination, AtLeastOnceEmail, "progress")]
+    pub no_versioning: bool,
     /// A poison task is redelivered immediately and forever, however many workers it crashes.
-    #[breaks("No dead-letter queue", PoisonJobIsolated, EveryWorkflowEnds, EmailedAtLeastOnce, "progress")]
-    pub poison: bool,
+    #[breaks("No dead-letter queue", PoisonIsolation, Termination, AtLeastOnceEmail, "progress")]
+    pub no_dead_letter_queue: bool,
 }
 
 impl Settings {
@@ -166,24 +154,24 @@ impl Settings {
     /// The visibility timeout that the service actually uses: the configured one, unless the `short_visibility` pothole (an
     /// injected bug) overrides it.
     pub fn effective_visibility_timeout(&self) -> Span {
-        let too_short = Span((self.thinking.0 / 2).max(1_000_000));
-        if self.potholes.short_visibility { too_short } else { self.hide }
+        let too_short = Span((self.model_latency.0 / 2).max(1_000_000));
+        if self.potholes.short_visibility { too_short } else { self.visibility_timeout }
     }
 
     /// The heartbeat interval: a quarter of the visibility timeout, so that some heartbeats can be lost.
     pub fn heartbeat_interval(&self) -> Span {
-        Span((self.hide.0 / 4).max(1_000_000))
+        Span((self.visibility_timeout.0 / 4).max(1_000_000))
     }
 
     /// Returns how long to wait before redelivering a task that has been delivered `delivery_count` times. The delay doubles with
     /// each delivery, up to the configured maximum.
     pub fn redelivery_backoff(&self, delivery_count: u32) -> Span {
-        (self.rest * (1 << delivery_count.saturating_sub(1).min(20))).min(self.rest_most)
+        (self.backoff * (1 << delivery_count.saturating_sub(1).min(20))).min(self.backoff_max)
     }
 
     /// An upper bound on how long a message waits for a node to process it when all other actors send to that node at once.
     fn max_queueing_delay(&self) -> Span {
-        self.work * (8 + 8 * u64::from(self.clients))
+        self.processing_time * (8 + 8 * u64::from(self.clients))
     }
 
     /// An upper bound on a fault-free round trip, including an fsync at each end.
@@ -193,19 +181,23 @@ impl Settings {
 
     /// An upper bound on a workflow's fault-free duration, including a replay before each activity.
     fn max_fault_free_job_duration(&self) -> Span {
-        let steps = 2 + u64::from(self.mails);
-        (self.max_round_trip() * 3 + self.thinking) * steps + self.pause + self.max_round_trip() * 3
+        let steps = 2 + u64::from(self.emails);
+        (self.max_round_trip() * 3 + self.model_latency) * steps
+            + self.postpone_time
+            + self.max_round_trip() * 3
     }
 
     /// An upper bound on the time that a task can spend being redelivered if it keeps timing out or crashing its workers. It adds
     /// up the visibility timeouts, worker restarts and backoffs of all allowed deliveries.
     fn max_redelivery_time(&self) -> Span {
-        // Count at least one backoff even if `deliveries` is 1, because a returned task also waits for one.
-        let backoffs = (1..self.deliveries.max(2)).map(|given| self.redelivery_backoff(given).0).sum();
+        // Count at least one backoff even if `max_deliveries` is 1, because a returned task also waits for one.
+        let backoffs = (1..self.max_deliveries.max(2)).map(|given| self.redelivery_backoff(given).0).sum();
         // Without a limit on retries, a long outage can leave a task with the longest backoff.
         let is_unlimited = self.retries == RetryPolicy::Unlimited;
         let backoff = if is_unlimited { self.redelivery_backoff(u32::MAX) } else { Span::ZERO };
-        (self.hide + self.restart) * u64::from(self.deliveries) + Span(backoffs) + backoff
+        (self.visibility_timeout + self.restart_time) * u64::from(self.max_deliveries)
+            + Span(backoffs)
+            + backoff
     }
 
     /// The time within which a client must get a response after all faults heal. It allows for tasks that were delivered to
@@ -213,7 +205,7 @@ impl Settings {
     /// usual.
     pub fn max_client_recovery_time(&self) -> Span {
         let slowest_sync = Span::millis(500).max(self.sync_max * 100);
-        let timeouts = self.timeout + self.resend;
+        let timeouts = self.timeout + self.call_timeout;
         self.max_redelivery_time() + self.max_fault_free_job_duration() + timeouts + slowest_sync
     }
 
@@ -229,26 +221,31 @@ impl Settings {
         [
             Relation::at_least(
                 "client_deadline",
-                self.give_up,
+                self.client_deadline,
                 "the longest recovery time",
                 self.max_client_recovery_time(),
             ),
             Relation::at_least(
                 "visibility_timeout",
-                self.hide,
+                self.visibility_timeout,
                 "four round trips",
                 self.max_round_trip() * 4,
             ),
-            Relation::at_least("call_timeout", self.resend, "two round trips", self.max_round_trip() * 2),
+            Relation::at_least(
+                "call_timeout",
+                self.call_timeout,
+                "two round trips",
+                self.max_round_trip() * 2,
+            ),
             Relation::at_least(
                 "visibility_timeout",
-                self.hide,
+                self.visibility_timeout,
                 "eight times the queueing delay",
                 self.max_queueing_delay() * 8,
             ),
             Relation::at_least(
                 "workers × worker_slots",
-                workers * u64::from(self.hands),
+                workers * u64::from(self.worker_slots),
                 "4 × clients",
                 4 * u64::from(self.clients),
             ),
@@ -256,7 +253,7 @@ impl Settings {
                 "400 ms × workers",
                 Span::millis(400) * workers,
                 "restart_time × max_deliveries",
-                self.restart * u64::from(self.deliveries),
+                self.restart_time * u64::from(self.max_deliveries),
             ),
         ]
     }

@@ -4,7 +4,6 @@ use super::client::JobsClientRequest;
 use super::fact::*;
 use super::job::{Activity, Job, JobId, PendingTask, RecordedActivity, WorkflowOutcome, format_activities};
 use super::message::{activity_label, format_job_names, task_label};
-use super::names::DISPLAY_NAMES;
 use super::service::TaskState;
 use super::{Actor, DurableJobStore, JobsLab, WORKFLOW_SERVICE_NODE, Worker};
 use sim::kit::inspector::*;
@@ -33,7 +32,7 @@ pub(super) fn describe_actor(_: ActorId, live: Option<&Actor>, disk: &DurableJob
             client.fill_view(view, |request| match (client.outstanding_request(), request) {
                 // An order has no name until it has been placed.
                 (None, JobsClientRequest::PlaceOrder) => "place an order".to_owned(),
-                _ => DISPLAY_NAMES.reword(&client.memory.request_label(*request)).into_owned(),
+                _ => client.memory.request_label(*request),
             })
         }
         None if disk.ledger_pages().next().is_some() => add_ledger_to_view(disk, "", view),
@@ -65,7 +64,7 @@ fn fill_worker_view(worker: &Worker, view: &mut ActorView) {
         (false, call) => format!("waiting for the activity “{call}” of “{job}”"),
     });
     view.subline = join_or_fallback(text, "; ", "idle");
-    view.add_field("tasks", "running activities", worker.running_activities().len(), "takes");
+    view.add_field("tasks", "running activities", worker.running_activities().len(), "activity-started");
 }
 
 /// Adds the payment or email service's latest action and its number of ledger entries to `view`. `fact_name` names the `Fact`
@@ -112,7 +111,7 @@ fn jobs_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
         let steps: Arc<[RecordedActivity]> = job.completed_activities().collect();
         // Two mails to different people must not look like one that was sent twice.
         let names = steps.iter().map(|(call, _)| match call {
-            Activity::Mail(_) if cluster.settings.mails > 1 => call.to_string(),
+            Activity::Mail(_) if cluster.settings.emails > 1 => call.to_string(),
             _ => activity_label(*call).to_owned(),
         });
         let events = pluralize(job.history.len() as u64, "event");
@@ -128,7 +127,8 @@ fn jobs_panel(cluster: &Cluster<'_, JobsLab>) -> StatePanel {
             }
             (more, _) => error_highlighted_entry(more.to_string(), "the order was paid for more than once"),
         };
-        let sent = (0..cluster.settings.mails).map(|mail| execution_count(cluster, id, Activity::Mail(mail)));
+        let sent =
+            (0..cluster.settings.emails).map(|mail| execution_count(cluster, id, Activity::Mail(mail)));
         let tone = if sent.clone().any(|count| count > 1) { Emphasis::Divergent } else { Emphasis::Plain };
         let total: u32 = sent.sum();
         let mails = (total > 0).then(|| TableEntry::new(total.to_string()).emphasised(tone));

@@ -94,15 +94,15 @@ impl WorkflowWhiteboard<'_> {
     fn try_choose_focused_job(&mut self, past: &TraceSoFar<'_>) -> Option<()> {
         let violation = past.violation();
         let is = |guarantee| violation.is_some_and(|violation| violation.id == guarantee);
-        let is_duplicate = is(Invariant::NoDuplicateEmailIfNoFault.name());
-        let is_unsent = is(Invariant::EmailedAtLeastOnce.name());
+        let is_duplicate = is(Invariant::NoNeedlessDuplicates.name());
+        let is_unsent = is(Invariant::AtLeastOnceEmail.name());
         let is_paid = |job| execution_count(self.cluster, job, Activity::Pay) > 0;
         let event = self.facts.iter().find_map(|&(at, _, fact)| {
             let (job, problem) = match *fact {
                 _ if at < violation?.at && (is_duplicate || is_unsent) => return None,
                 Fact::Pays { job, times: 2.. } => (job, RepeatedActivity(Activity::Pay)),
                 Fact::Mails { job, whom, times: 2.. } if is_duplicate => (job, RepeatedActivity(whom)),
-                Fact::Stops { job, recorded, asks: called } => {
+                Fact::ReplayMismatch { job, recorded, asks: called } => {
                     (job, ReplayMismatch { recorded, replay_call: called })
                 }
                 Fact::Ends { end: WorkflowOutcome::Completed, .. } => return None,
@@ -111,9 +111,9 @@ impl WorkflowWhiteboard<'_> {
             };
             Some((job, Some(problem), at))
         });
-        let limit = self.cluster.settings.deliveries;
+        let limit = self.cluster.settings.max_deliveries;
         let poison = self.store.open_jobs().find(|(id, job)| id.is_poison() && job.given > limit);
-        let is_late = is(Invariant::EveryWorkflowEnds.name()) || is_unsent || is("progress");
+        let is_late = is(Invariant::Termination.name()) || is_unsent || is("progress");
         let is_later = |at: Time| violation.is_some_and(|it| at + TIMELINE_MIN_MAX_DURATION[0] > it.at);
         let began_later =
             |job| self.facts.iter().any(|(at, _, fact)| **fact == Fact::Begins { job } && is_later(*at));
@@ -188,7 +188,7 @@ impl WorkflowWhiteboard<'_> {
     /// results came from the history, and then how the replay ended: with a new call, a mismatch or a crash.
     fn replay_row(&self, steps: &[RecordedActivity]) -> GridRow {
         let worker = self.facts.iter().rev().find_map(|&(at, _, fact)| match *fact {
-            Fact::Gives { job, to, task: PendingTask::ReplayWorkflow, .. } => {
+            Fact::Delivered { job, to, task: PendingTask::ReplayWorkflow, .. } => {
                 (job == self.focused_job && at <= self.focused_job_problem_at).then_some(to)
             }
             _ => None,
@@ -234,7 +234,7 @@ impl WorkflowWhiteboard<'_> {
         }
         let others = self.store.open_jobs().map(|(id, _)| id).filter(|id| *id != self.focused_job);
         rows.extend(others.take(MAX_UNFOCUSED_JOBS_SHOWN).map(|id| self.history_row(id)));
-        let min_width = 2 + usize::from(self.cluster.settings.mails);
+        let min_width = 2 + usize::from(self.cluster.settings.emails);
         let width = rows.iter().map(|row| row.cells.len()).fold(min_width, usize::max);
         let is_wrong = |cell: &_| matches!(cell, Some(DiagramItem { style: Violation, .. }));
         let wrong = rows.iter().find_map(|row| row.cells.iter().position(is_wrong));
@@ -262,7 +262,7 @@ impl WorkflowWhiteboard<'_> {
             }
             ReplayMismatch { recorded, replay_call: called } => {
                 let is_newer =
-                    self.cluster.settings.potholes.deploy_over && self.store.workflow_code_version() > 1;
+                    self.cluster.settings.potholes.no_versioning && self.store.workflow_code_version() > 1;
                 let code = if is_newer { "the newly deployed code" } else { "the code" };
                 format!("failed a replay: {code} called “{called}” where the history has “{recorded}”")
             }
@@ -295,14 +295,14 @@ impl WorkflowWhiteboard<'_> {
         let (job, text, style) = match *fact {
             Fact::Begins { job } => (job, "start", Plain),
             Fact::Records { job, .. } => (job, "recorded", Faint),
-            Fact::Silent { job, .. } => (job, "timeout", InTransition),
+            Fact::TimedOut { job, .. } => (job, "timeout", InTransition),
             Fact::Ends { job, end: WorkflowOutcome::Completed, .. } => (job, "completed", Plain),
             Fact::Ends { job, .. } => (job, "dead-lettered", dead_letter_style),
-            Fact::Takes { job, call, .. } => (job, activity_label(call), Plain),
-            Fact::Stops { job, .. } => (job, "mismatch", Violation),
+            Fact::ActivityStarted { job, call, .. } => (job, activity_label(call), Plain),
+            Fact::ReplayMismatch { job, .. } => (job, "mismatch", Violation),
             Fact::Pays { job, times: 2.. } => (job, "charged again", repeated(Activity::Pay)),
             Fact::Pays { job, .. } => (job, "charged", Plain),
-            Fact::Knows { job } => (job, "duplicate ignored", InTransition),
+            Fact::Deduplicated { job } => (job, "duplicate ignored", InTransition),
             Fact::Mails { job, whom, times: 2.. } => (job, "sent again", repeated(whom)),
             Fact::Mails { job, .. } => (job, "sent", Plain),
             _ => return None,
@@ -335,7 +335,11 @@ impl WorkflowWhiteboard<'_> {
             let crashes = self.facts.iter().filter(|(.., fact)| matches!(fact, Fact::Dies { .. }));
             for &(at, ..) in crashes.filter(|(at, actor, _)| is_shown(*at, *actor)) {
                 let style = violation_style_if(self.focused_job_problem == Some(PoisonJob), Down);
-                lane.add_bar(at, (at + settings.restart).min(past.now()), DiagramItem::new("crash", style));
+                lane.add_bar(
+                    at,
+                    (at + settings.restart_time).min(past.now()),
+                    DiagramItem::new("crash", style),
+                );
             }
             lanes.lanes.push(lane);
         }

@@ -49,7 +49,7 @@ impl Worker {
     /// Starts the worker process with no tasks.
     fn boot_worker_process(&mut self, context: &mut Context<'_>) {
         (self.incarnation, self.is_process_running) = (self.incarnation + 1, true);
-        context.report_fact(Fact::Works { life: self.incarnation });
+        context.report_fact(Fact::WorkerStarted { life: self.incarnation });
         self.send_heartbeat(context);
     }
 
@@ -59,37 +59,38 @@ impl Worker {
         context.report_fact(Fact::Dies { job });
         self.is_process_running = false;
         for job in std::mem::take(&mut self.running_activities).into_keys() {
-            context.cancel_timer(Timer::Job(job.0));
+            context.cancel_timer(Timer::Task(job.0));
         }
         context.cancel_timer(Timer::Heartbeat);
-        context.set_timer(Timer::WorkerRestart, context.settings().restart);
+        context.set_timer(Timer::Restart, context.settings().restart_time);
     }
 
     /// Sends a heartbeat with the running activities and the spare capacity, and schedules the next.
     fn send_heartbeat(&mut self, context: &mut Context<'_>) {
         let tasks = self.running_activities.iter().map(|(job, task)| (*job, task.activity_index)).collect();
         let free = self.free_task_slot_count(context);
-        context.send(WORKFLOW_SERVICE_NODE, Message::Here { tasks, free });
+        context.send(WORKFLOW_SERVICE_NODE, Message::Heartbeat { tasks, free });
         context.set_timer(Timer::Heartbeat, context.settings().heartbeat_interval());
     }
 
     fn free_task_slot_count(&self, context: &Context<'_>) -> u32 {
-        context.settings().hands.saturating_sub(self.running_activities.len() as u32)
+        context.settings().worker_slots.saturating_sub(self.running_activities.len() as u32)
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Timer(Timer::WorkerRestart) => self.boot_worker_process(context),
-            Event::Message { message: Message::Run { job, .. } | Message::Do { job, .. }, .. }
-                if !self.is_process_running =>
-            {
+            Event::Timer(Timer::Restart) => self.boot_worker_process(context),
+            Event::Message {
+                message: Message::WorkflowTask { job, .. } | Message::ActivityTask { job, .. },
+                ..
+            } if !self.is_process_running => {
                 context.rule("receive", || {
                     format!("misses the task of {}, because its process is still restarting", job.describe())
                 });
             }
             _ if !self.is_process_running => {}
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
-            Event::Timer(Timer::Job(job)) => self.on_task_timer(JobId(job), context),
+            Event::Timer(Timer::Task(job)) => self.on_task_timer(JobId(job), context),
             Event::Message { from, message } => self.on_message(from, message, context),
             _ => {}
         }
@@ -97,7 +98,7 @@ impl Worker {
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
-            Message::Run { job, at, version, steps } => {
+            Message::WorkflowTask { job, at, version, steps } => {
                 self.maybe_ack_before_running(from, job, at, context);
                 if job.is_poison() {
                     context.rule("replay", || {
@@ -121,22 +122,25 @@ impl Worker {
                 });
                 context.concerns(&job);
                 if let ReplayOutcome::Stop { recorded, asks } = next {
-                    context.report_fact(Fact::Stops { job, recorded, asks });
+                    context.report_fact(Fact::ReplayMismatch { job, recorded, asks });
                 }
-                context.send(from, Message::Next { job, at, next, free: self.free_task_slot_count(context) });
+                context.send(
+                    from,
+                    Message::WorkflowResult { job, at, next, free: self.free_task_slot_count(context) },
+                );
             }
             // Ignore a duplicate or a redelivery of a task that this worker is already running.
-            Message::Do { job, at, .. }
+            Message::ActivityTask { job, at, .. }
                 if self.running_activities.get(&job).is_some_and(|task| task.activity_index >= at) => {}
-            Message::Do { job, at, call } => {
+            Message::ActivityTask { job, at, call } => {
                 self.maybe_ack_before_running(from, job, at, context);
                 context.rule("receive", || format!("takes on activity {} of “{job}”, “{call}”", at + 1));
-                context.report_fact(Fact::Takes { job, call, at });
+                context.report_fact(Fact::ActivityStarted { job, call, at });
                 let thinks = call != Activity::Pay;
                 let task = RunningActivity { activity_index: at, call, thinks, attempt_count: 0 };
                 self.running_activities.insert(job, task);
                 if thinks {
-                    context.set_timer(Timer::Job(job.0), context.settings().thinking);
+                    context.set_timer(Timer::Task(job.0), context.settings().model_latency);
                 } else {
                     self.call_external_service(job, context);
                 }
@@ -167,7 +171,7 @@ impl Worker {
         let Some(task) = self.running_activities.get_mut(&job) else { return };
         task.thinks = false;
         if task.call == Activity::AskAiModel {
-            let waits = context.new_rng().random_range(0..100) < context.settings().later;
+            let waits = context.new_rng().random_range(0..100) < context.settings().postponed_share;
             let answer = if waits { ActivityResult::BuyLater } else { ActivityResult::BuyNow };
             self.report_activity_result(job, answer, context);
         } else if task.attempt_count < MAX_EXTERNAL_CALL_ATTEMPTS {
@@ -178,14 +182,14 @@ impl Worker {
                 format!("returns “{call}” for “{job}” to the queue after {MAX_EXTERNAL_CALL_ATTEMPTS} attempts without a response")
             });
             let free = self.free_task_slot_count(context);
-            context.send(WORKFLOW_SERVICE_NODE, Message::GiveBack { job, at: task.activity_index, free });
+            context.send(WORKFLOW_SERVICE_NODE, Message::Nack { job, at: task.activity_index, free });
         }
     }
 
     fn call_external_service(&mut self, job: JobId, context: &mut Context<'_>) {
         let Some(task) = self.running_activities.get_mut(&job) else { return };
         task.attempt_count += 1;
-        let uses_new_key = context.settings().potholes.key_per_try;
+        let uses_new_key = context.settings().potholes.key_per_attempt;
         let salt = if uses_new_key { context.new_rng().random_range(1..=u16::MAX) } else { 0 };
         let tool = context.settings().external_service_node(task.call == Activity::Pay);
         let key = IdempotencyKey { job, step: task.activity_index + 1, salt };
@@ -195,14 +199,17 @@ impl Worker {
         });
         context.concerns(&job);
         context.send(tool, Message::Use { key, call: task.call });
-        context.set_timer(Timer::Job(job.0), context.settings().resend);
+        context.set_timer(Timer::Task(job.0), context.settings().call_timeout);
     }
 
     fn report_activity_result(&mut self, job: JobId, answer: ActivityResult, context: &mut Context<'_>) {
         let Some(task) = self.running_activities.remove(&job) else { return };
-        context.cancel_timer(Timer::Job(job.0));
+        context.cancel_timer(Timer::Task(job.0));
         let free = self.free_task_slot_count(context);
-        context.send(WORKFLOW_SERVICE_NODE, Message::Report { job, at: task.activity_index, answer, free });
+        context.send(
+            WORKFLOW_SERVICE_NODE,
+            Message::ActivityResult { job, at: task.activity_index, answer, free },
+        );
     }
 }
 
@@ -213,7 +220,7 @@ fn replay_workflow_code(
     code_version: u32,
     context: &mut Context<'_>,
 ) -> ReplayOutcome {
-    let mut recipients: Vec<u8> = (0..context.settings().mails).collect();
+    let mut recipients: Vec<u8> = (0..context.settings().emails).collect();
     if context.settings().potholes.map_order {
         let mut draw = context.new_rng();
         recipients.sort_by_cached_key(|_| draw.random_range(0..u64::MAX));

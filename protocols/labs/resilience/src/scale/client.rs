@@ -1,7 +1,6 @@
 //! The clients' requests: placing an order, and looking up a customer's latest order. Orders go to the first node. If any server
 //! may serve reads, clients are spread across the servers.
 
-use super::names::DISPLAY_NAMES;
 use super::order::{CATALOGUE_ITEM_COUNT, EXTERNALLY_SUPPLIED_ITEM, Order, OrderStep};
 use super::settings::{Architecture, ReadPolicy, Settings};
 use super::{ClientResponse, Context, Fact, Message, ScalingLab, ServerSet, Timer};
@@ -22,9 +21,11 @@ pub enum ShopClientRequest {
 impl ShopClientRequest {
     pub fn label(&self) -> String {
         match self {
-            Buy(order) => format!("buy {}", order.label_without_sequence_number()),
-            Look { whom: Some(whom), .. } => format!("look {whom}"),
-            Look { whom: None, .. } => "look".to_owned(),
+            Buy(order) => {
+                format!("buy {} × {}{}", order.pieces, order.good, if order.gift { " as a gift" } else { "" })
+            }
+            Look { whom: Some(whom), .. } => format!("look up {whom}'s order"),
+            Look { whom: None, .. } => "lookup".to_owned(),
         }
     }
 }
@@ -51,7 +52,7 @@ pub struct ClientState {
 impl ClientState {
     pub fn new(context: &Context<'_>) -> Self {
         Self {
-            architecture: context.settings().shape,
+            architecture: context.settings().architecture,
             servers_accepting_reads: ServerSet::first_n_nodes(context.settings().nodes),
             read_server_index: u32::from(context.me().number()) - 1,
             highest_seen_log_index: 0,
@@ -68,7 +69,7 @@ impl ClientState {
         let spread = || servers.iter().nth((self.read_server_index % servers.count().max(1)) as usize);
         match (self.architecture, context.settings().reads) {
             (Architecture::Microservices, _) => Settings::service_node(OrderStep::RecordOrder),
-            (Architecture::Monolith, ReadPolicy::AnyServer) if let Some(server) = spread() => server,
+            (Architecture::Monolith, ReadPolicy::Any) if let Some(server) = spread() => server,
             (Architecture::Monolith, _) => Settings::ORDER_ENTRY_NODE,
         }
     }
@@ -113,14 +114,14 @@ impl Requests for ClientState {
             return Some(Look { whom: Some(whom), only: None });
         }
         let good = ItemKey(draw.random_range(0..u64::from(CATALOGUE_ITEM_COUNT)) as u16);
-        let pieces = u32::try_from(draw.random_range(1..=u64::from(settings.pieces))).unwrap_or(1);
+        let pieces = u32::try_from(draw.random_range(1..=u64::from(settings.max_items))).unwrap_or(1);
         let gift = draw.random_range(0..4u64) == 0;
         Some(Buy(Order { good, pieces, gift, nth: 0 }))
     }
 
     fn begin(&mut self, request: &ShopClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         self.request_started_at = context.monotonic_time();
-        let (me, label) = (context.me(), DISPLAY_NAMES.reword(&request.label()).into_owned());
+        let (me, label) = (context.me(), request.label());
         match request {
             Buy(order) => {
                 self.placed_order_count += 1;
@@ -149,14 +150,18 @@ impl Requests for ClientState {
             open.node = self.read_target(context);
         }
         let (node, number, seen) = (open.node, open.number, self.highest_seen_log_index);
-        context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
+        context.report_fact(if is_retry {
+            Fact::Retried { text, node }
+        } else {
+            Fact::RequestSent { text, node }
+        });
         context.rule("request", || {
             let verb = if is_retry { "times out and resends" } else { "sends" };
-            format!("{verb} request {number}, “{}”, to {node}", DISPLAY_NAMES.reword(&open.request.label()))
+            format!("{verb} request {number}, “{}”, to {node}", open.request.label())
         });
         let message = match open.request {
             Buy(order) => Message::Buy { number, order: Order { nth: self.placed_order_count, ..order } },
-            Look { whom, .. } => Message::Look { number, whom: whom.unwrap_or(context.me()), seen },
+            Look { whom, .. } => Message::Lookup { number, whom: whom.unwrap_or(context.me()), seen },
         };
         context.send(node, message);
         Some(context.settings().timeout)
@@ -207,7 +212,7 @@ pub(super) fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let OperationRecord { client, key, .. } = operation;
     match operation.input.first() {
         Some(Value::Text(order)) => Some(format!("buy {client} {}", order.split(" #").next()?)),
-        _ => Some(format!("look {client} {key}")),
+        _ => Some(format!("lookup {client} {key}")),
     }
 }
 
@@ -224,12 +229,12 @@ mod tests {
         let order = Order { good: ItemKey(1), pieces: 2, gift: false, nth: 0 };
         assert_eq!(request("buy", "2 tea"), Ok(ShopClientRequest::Buy(order)));
         let (c2, n3) = (ActorId::client(2), ActorId::node(3));
-        assert_eq!(request("look", ""), Ok(ShopClientRequest::Look { whom: None, only: None }));
+        assert_eq!(request("lookup", ""), Ok(ShopClientRequest::Look { whom: None, only: None }));
         assert_eq!(
-            request("look", "c2 to n3"),
+            request("lookup", "c2 to n3"),
             Ok(ShopClientRequest::Look { whom: Some(c2), only: Some(n3) })
         );
-        for (verb, words) in [("buy", "tea"), ("look", "n2"), ("look", "c1 c2"), ("look", "c2 to c3")] {
+        for (verb, words) in [("buy", "tea"), ("lookup", "n2"), ("lookup", "c1 c2"), ("lookup", "c2 to c3")] {
             assert!(request(verb, words).is_err(), "{verb} {words}");
         }
     }

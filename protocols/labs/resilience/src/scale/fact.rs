@@ -41,14 +41,14 @@ pub enum Fact {
     #[says("{me} spent {own} % of the last second on orders and reads, and {others} % on coordination")]
     Busy { own: u64, others: u64, orders: u32, reads: u32 },
     #[says("{me} persists {writes} records with a single fsync (group commit)")]
-    Shares { writes: u64 },
+    GroupCommit { writes: u64 },
 
     // The monolith
     #[says("{me} recovers {} from its disk", pluralize(*entries, "log entry"))]
     #[matters]
-    Returns { entries: u64 },
+    Recovered { entries: u64 },
     #[says("{me} truncates its log after entry {upto} because the leader has lost the later entries")]
-    Drops { upto: u64 },
+    Truncated { upto: u64 },
     #[says("{who} joins the cluster as a new server")]
     #[matters]
     Joins { who: ActorId },
@@ -58,12 +58,12 @@ pub enum Fact {
     /// `most`.
     #[says("{me} stops serving because it needs {needed} threads but is limited to {most}")]
     #[matters]
-    NoThread { needed: u32, most: u32 },
+    ThreadLimit { needed: u32, most: u32 },
     #[says("{me} delays {client}'s read until it has caught up with what {client} has already seen")]
-    Parks { client: ActorId },
+    ReadDelayed { client: ActorId },
     /// The checksum of a server's state after it has applied `upto` log entries.
     #[says("{me}'s state has checksum {sum:08x} after {}", pluralize(*upto, "log entry"))]
-    Sums { upto: u64, sum: u32 },
+    Checksum { upto: u64, sum: u32 },
     #[says("{me} overcharges {client}, taking {coins} coins for an order that costs {owed}")]
     #[matters]
     Overcharges { client: ActorId, coins: u64, owed: u64 },
@@ -71,7 +71,7 @@ pub enum Fact {
     // Microservices
     #[says("{me} {}", describe_order_step(*client, *number, *step, *pieces, *undone))]
     #[values(step.action_name(*undone), client, pieces)]
-    Did { client: ActorId, number: u64, step: OrderStep, pieces: u32, undone: bool },
+    StepApplied { client: ActorId, number: u64, step: OrderStep, pieces: u32, undone: bool },
     #[says("{me} starts rolling back {client}'s order {number} because it missed its deadline")]
     #[values(client)]
     #[matters]
@@ -81,9 +81,9 @@ pub enum Fact {
     Ends { client: ActorId, number: u64, pieces: u32, done: bool },
 
     // Clients
-    #[says("{me} sends the request “{}” to {node}", DISPLAY_NAMES.reword(text))]
-    Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} retries the request “{}” at {node}", DISPLAY_NAMES.reword(text))]
+    #[says("{me} sends the request “{}” to {node}", text)]
+    RequestSent { text: Arc<str>, node: ActorId },
+    #[says("{me} retries the request “{}” at {node}", text)]
     Retried { text: Arc<str>, node: ActorId },
     #[says("{}", match nth { 0 => format!("{me}'s lookup finds no orders for {whom}"), nth => format!("{me}'s lookup returns {whom}'s order {nth}") })]
     Saw { whom: ActorId, nth: u64 },
@@ -97,7 +97,7 @@ pub enum Fact {
     #[values(took.0 / 1_000_000)]
     #[matters]
     Refused { took: Span, partner: bool },
-    #[says("{me} gives up on the request “{}”", DISPLAY_NAMES.reword(text))]
+    #[says("{me} gives up on the request “{}”", text)]
     #[values(text)]
     #[matters]
     GaveUp { text: Arc<str>, took: Span, buys: bool, partner: bool },

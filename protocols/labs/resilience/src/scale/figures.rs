@@ -12,28 +12,28 @@ macro_rules! zookeeper {
         &[
             concat!("reads_share=", $reads),
             "reads=any",
-            "step=7375us",
-            "message=3750us",
-            "query=30300us",
-            "batch=1",
+            "step_time=7375us",
+            "message_time=3750us",
+            "read_time=30300us",
+            "batch_size=1",
             "window=100",
             "spares=0",
             "clients=26",
-            "think=1ms",
+            "think_time=1ms",
             "latency_min=0s",
             "latency_max=0s",
             "sync_min=0s",
             "sync_max=0s",
-            "beat=1s",
-            "resend=60s",
+            "heartbeat_interval=1s",
+            "retransmit_timeout=60s",
             "timeout=60s",
-            "give_up=600s",
+            "client_deadline=600s",
         ]
     };
 }
 
 const CISCO_BENCHMARK_CURVE_NAME: &str = "measured";
-const LATE_ORDERS_CURVE_NAME: &str = "late";
+const LATE_ORDERS_CURVE_NAME: &str = "late orders";
 const ARCHITECTURE_LABELS: &[&str] = &["monolith", "microservices"];
 
 sim::figures! {
@@ -59,12 +59,12 @@ sim::figures! {
         ours: FigureReproductionMethod::Along {
             parameter: "nodes",
             values: &["1", "3", "5", "7", "9", "13"],
-            measure: "answered",
+            measure: "throughput",
             summary: Statistic::Mean,
             settings: &[
                 CurveScenario { name: "writes", set: zookeeper!(0), at: &[] },
                 CurveScenario { name: "reads", set: zookeeper!(100), at: &[] },
-                CurveScenario { name: "nine reads to a write", set: zookeeper!(90), at: &[] },
+                CurveScenario { name: "90 % reads", set: zookeeper!(90), at: &[] },
             ],
             seeds: 1,
             length: Span::secs(20),
@@ -83,7 +83,7 @@ sim::figures! {
         x: Axis::linear("concurrency", ""),
         y: Axis::linear("throughput", "1/s"),
         published: &[ReferenceCurve { name: CISCO_BENCHMARK_CURVE_NAME, points: CISCO_BENCHMARK_POINTS }],
-        ours: FigureReproductionMethod::Computed { names: &[CISCO_BENCHMARK_CURVE_NAME, "without β"], parts: 1, part: scalability_law_points },
+        ours: FigureReproductionMethod::Computed { names: &[CISCO_BENCHMARK_CURVE_NAME, "without β (Amdahl's law)"], parts: 1, part: scalability_law_points },
         tolerance: "within 6 %",
     }
 
@@ -202,10 +202,12 @@ fn scalability_law_points(_: u32) -> Vec<CurvePoint> {
 fn late_order_points(part_index: u32) -> Vec<CurvePoint> {
     let five = part_index % 2 == 1;
     let measures = Experiment::new(&super::LAB)
-        .set(if five { "shape=five" } else { "nodes=1" })
-        .set("spares=0 clients=4 reads_share=0 think=1ms step=0s message=0s partner=0s")
+        .set(if five { "architecture=microservices" } else { "nodes=1" })
+        .set(
+            "spares=0 clients=4 reads_share=0 think_time=1ms step_time=0s message_time=0s partner_latency=0s",
+        )
         .set("latency_min=1ms latency_max=1ms sync_min=0s sync_max=0s")
-        .set("timeout=300ms resend=300ms deadline=60s give_up=60s")
+        .set("timeout=300ms retransmit_timeout=300ms deadline=60s client_deadline=60s")
         .commands((1..=4).map(|client| format!("0s link c{client}→n1 loss 1%")))
         .commands((2..=5).filter(|_| five).map(|node| format!("0s link n1→n{node} loss 1%")))
         .measure(Span::secs(40), measure);

@@ -30,7 +30,7 @@ pub struct FrontEnd {
     journal: GroupCommitJournal,
     latest_order_by_client: SortedMap<ActorId, OrderRecord>,
     pending_call_by_client: SortedMap<ActorId, PendingServiceCall>,
-    /// The clients whose orders are waiting for another order to finish. Orders wait only under the `one_queue` pothole, an
+    /// The clients whose orders are waiting for another order to finish. Orders wait only under the `single_queue` pothole, an
     /// injected bug that makes the front end process one order at a time.
     queued_clients: VecDeque<ActorId>,
     utilisation_meter: UtilisationMeter,
@@ -68,8 +68,8 @@ impl FrontEnd {
                 self.on_order(from, number, order, context)
             }
             Event::Message { message, .. } => self.on_step_response(message, context),
-            Event::Timer(Timer::Again(client)) => self.on_call_timeout(ActorId::client(client), context),
-            Event::Timer(Timer::UtilisationTick) => self.utilisation_meter.on_second_elapsed(context),
+            Event::Timer(Timer::Retransmit(client)) => self.on_call_timeout(ActorId::client(client), context),
+            Event::Timer(Timer::Metrics) => self.utilisation_meter.on_second_elapsed(context),
             Event::Synced(sync) => self.journal.on_synced(sync, context),
             _ => {}
         }
@@ -91,7 +91,7 @@ impl FrontEnd {
         }
         self.persist_order(client, OrderRecord { number, order, stage: OrderStage::InProgress }, context);
         let running = self.pending_call_by_client.len();
-        if context.settings().potholes.one_queue && running > 0 {
+        if context.settings().potholes.single_queue && running > 0 {
             self.queued_clients.push_back(client);
             context.rule("begin", || {
                 let place = self.queued_clients.len();
@@ -137,7 +137,7 @@ impl FrontEnd {
         });
         context.concerns(&id);
         self.journal.send_when_durable(service, Message::Do { id, order, step, upto, price, undo }, context);
-        context.set_timer(Timer::Again(client.number()), context.settings().resend);
+        context.set_timer(Timer::Retransmit(client.number()), context.settings().retransmit_timeout);
     }
 
     fn on_call_timeout(&mut self, client: ActorId, context: &mut Context<'_>) {
@@ -204,7 +204,7 @@ impl FrontEnd {
     fn finish_order(&mut self, client: ActorId, stage: OrderStage, context: &mut Context<'_>) {
         let Some(record) = self.latest_order_by_client.get(&client).copied() else { return };
         self.pending_call_by_client.remove(&client);
-        context.cancel_timer(Timer::Again(client.number()));
+        context.cancel_timer(Timer::Retransmit(client.number()));
         self.persist_order(client, OrderRecord { stage, ..record }, context);
         let done = stage == OrderStage::Completed;
         context.report_fact(Fact::Ends { client, number: record.number, pieces: record.order.pieces, done });
@@ -213,7 +213,7 @@ impl FrontEnd {
         }
         self.reply_to_client(client, context);
         // If the pothole has been turned off, start all the orders that are still queued.
-        let one_by_one = context.settings().potholes.one_queue;
+        let one_by_one = context.settings().potholes.single_queue;
         while (!one_by_one || self.pending_call_by_client.is_empty())
             && let Some(next) = self.queued_clients.pop_front()
         {

@@ -39,9 +39,9 @@ impl GroupCommitJournal {
             return;
         }
         let all = self.log_length_per_unsynced_write.len() as u64;
-        let count = if context.settings().potholes.sync_each { 1 } else { all };
+        let count = if context.settings().potholes.no_batching { 1 } else { all };
         if count > 1 {
-            context.report_fact(Fact::Shares { writes: count });
+            context.report_fact(Fact::GroupCommit { writes: count });
         }
         context.rule("fsync", || match count == all {
             true => format!("starts one fsync for {}", sim::kit::pluralize(all, "pending write")),

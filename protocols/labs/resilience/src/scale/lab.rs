@@ -28,7 +28,7 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
         "The client orders the given quantity of an item, optionally as a gift.",
     ),
     CommandSpec::request(
-        "look",
+        "lookup",
         "lookup c1 [c2] [to n3]",
         "The client looks up a customer's latest order; by default, its own. “to n3” chooses the server, \
          which responds only if it is the leader or reads=any.",
@@ -40,8 +40,12 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 /// crash-recovery faults and, for the monolith, adding a server.
 pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     let faults = ToleratedFaults::standard();
-    let can_grow = settings.shape == Architecture::Monolith;
-    if can_grow { faults.with(&[FaultClass::Verb("add {node}")]) } else { faults }
+    let can_grow = settings.architecture == Architecture::Monolith;
+    if can_grow {
+        faults.with(&[FaultClass::Verb { text: "add {node}", stream: 0x253f_f9d6_e52f_420f }])
+    } else {
+        faults
+    }
 }
 
 /// Returns the guarantees that the lab offers under these settings, each with the faults that it tolerates. If followers may
@@ -52,20 +56,20 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let tolerated = fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), &tolerated);
     let mut claims = Vec::new();
-    if settings.shape == Architecture::Microservices || settings.reads == ReadPolicy::LeaderOnly {
+    if settings.architecture == Architecture::Microservices || settings.reads == ReadPolicy::Leader {
         claims.push(GuaranteeClaim::always("linearizable", &tolerated));
     }
-    claims.extend([MonotonicReads, ChargedExactlyOnce, OrderIsAtomic].map(always));
+    claims.extend([MonotonicSession, CorrectCharge, OrderAtomicity].map(always));
     // Five services are not replicas of each other, so there is nothing to compare.
-    claims.extend((settings.shape == Architecture::Monolith).then(|| always(ReplicasAgree)));
+    claims.extend((settings.architecture == Architecture::Monolith).then(|| always(ReplicaAgreement)));
     if settings.can_meet_latency_target() {
         if settings.can_answer_every_order() {
             // A client that has just given up waits for its think time before it sends a new request.
             let within =
-                settings.max_client_recovery_time() + settings.latency_target() * 2 + settings.think * 2;
+                settings.max_client_recovery_time() + settings.latency_target() * 2 + settings.think_time * 2;
             claims.push(GuaranteeClaim::liveness(within, false, &tolerated));
         }
-        claims.extend([LatencyTargetMet, ScaleOutDropsNoOrders].map(always));
+        claims.extend([LatencyTarget, SafeScaleOut].map(always));
     }
     claims
 }
@@ -74,9 +78,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
     if guarantee == "progress" {
         [settings.latency_relations(), settings.order_relations()].concat()
-    } else if [Invariant::LatencyTargetMet.name(), Invariant::ScaleOutDropsNoOrders.name()]
-        .contains(&guarantee)
-    {
+    } else if [Invariant::LatencyTarget.name(), Invariant::SafeScaleOut.name()].contains(&guarantee) {
         settings.latency_relations()
     } else {
         Vec::new()
@@ -87,9 +89,9 @@ pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
 /// four services that it calls.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
     let (first, clients) = ([Settings::ORDER_ENTRY_NODE], client_ids(settings.clients));
-    if settings.shape == Architecture::Monolith {
+    if settings.architecture == Architecture::Monolith {
         let servers = node_ids(1, settings.nodes + settings.spares);
-        let readers = if settings.reads == ReadPolicy::AnyServer { &servers[..] } else { &first };
+        let readers = if settings.reads == ReadPolicy::Any { &servers[..] } else { &first };
         let cast = Roster::default().with_kind("server", ActorIcon::Server, &servers);
         return cast.with_connections(&first, &servers).with_connections(&clients, readers);
     }
@@ -107,7 +109,7 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 /// Returns how the actors are arranged on the canvas: in a circle for the monolith, and in columns (clients, front end, services)
 /// for the microservices.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
-    if settings.shape == Architecture::Monolith {
+    if settings.architecture == Architecture::Monolith {
         return ClusterLayout::Circle;
     }
     let services = ORDER_STEPS.map(Settings::service_node).to_vec();

@@ -9,7 +9,7 @@ sim::measures! {
     let orders = ResponseStats::from_trace(trace, end, |operation| operation.is_ok() && is_order(operation));
 
     /// Orders and reads completed per second.
-    answered in "1/s" = all.successes_per_second();
+    throughput in "1/s" = all.successes_per_second();
     /// Orders completed per second.
     orders in "1/s" = orders.successes_per_second();
     /// Reads completed per second.
@@ -45,6 +45,6 @@ sim::plots! {
 
     /// The share of the last second that each node spent exchanging messages with other nodes.
     "coordination": "Coordination overhead (previous second)" in "%" {
-        "busy with others" => PlottedQuantity::fact_value_per_actor("busy", 1),
+        "coordination" => PlottedQuantity::fact_value_per_actor("busy", 1),
     }
 }

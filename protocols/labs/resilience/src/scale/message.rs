@@ -39,7 +39,7 @@ pub enum Message {
          the shop's orders"
     )]
     #[asks]
-    Look { number: u64, whom: ActorId, seen: u64 },
+    Lookup { number: u64, whom: ActorId, seen: u64 },
     /// A response to the client's request with ID `number`. `at` is the responder's applied log index, and `servers` are the
     /// servers that it knows of.
     #[says("{}", answer.label())]
@@ -66,7 +66,7 @@ pub enum Message {
         format!("the follower rejects the append because it has no matching entries after index {upto}")
     })]
     #[routine]
-    Has { life: u32, upto: u64, fits: bool },
+    Ack { life: u32, upto: u64, fits: bool },
     /// The front end asks a service to apply `step` to the first `upto` items of an order, at `price` per item. If `undo` is
     /// true, it asks the service to reverse that step instead.
     #[named(step.action_name(*undo))]

@@ -99,26 +99,20 @@ impl Actor {
 pub enum Timer {
     /// A zero-delay timer with which a server batches its log work. When it fires, the server starts an fsync, replicates new
     /// entries if it is the leader, and applies committed entries.
-    #[named("go")]
-    FlushPendingLogWork,
-    #[named("beat")]
+    Batch,
     Heartbeat,
     /// The utilisation meter starts a new one-second window.
-    #[named("second")]
-    UtilisationTick,
+    Metrics,
     /// A per-peer timer, whose meaning depends on the node that sets it. At the leader, it resends entries to the follower with
     /// this number. At the front end, it retries the service call for the client with this number. At a service, it simulates the
     /// external supplier's response to that client's order.
-    Again(u16),
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Retransmit(u16),
+    Think,
+    Retry,
+    GiveUp,
 }
 
-#[sim::protocol(standard_layout, relations = lab::relations, roles = ["leader"], mesh = settings.shape == Architecture::Monolith)]
+#[sim::protocol(standard_layout, relations = lab::relations, roles = ["leader"], mesh = settings.architecture == Architecture::Monolith)]
 impl Protocol for ScalingLab {
     type Durable = DurableState;
     type Write = DiskWrite;
@@ -136,7 +130,7 @@ impl Protocol for ScalingLab {
         }
         // A node added during the run always joins the monolith, even if the architecture setting has changed since the start.
         let is_added = recovery.starts == 0 && context.monotonic_time() > Time::ZERO;
-        let shape = disk.shape.unwrap_or(if is_added { Monolith } else { context.settings().shape });
+        let shape = disk.shape.unwrap_or(if is_added { Monolith } else { context.settings().architecture });
         let step = ORDER_STEPS.into_iter().find(|step| Settings::service_node(*step) == me);
         if disk.shape.is_none() {
             context.write(DiskWrite::Is(shape));

@@ -92,11 +92,11 @@ impl Monitor {
             Fact::Overcharges { client, coins, owed } => {
                 let sentence =
                     format!("{actor} charged {client} {coins} coins for an order that costs {owed}");
-                report.violation(Invariant::ChargedExactlyOnce, sentence);
+                report.violation(Invariant::CorrectCharge, sentence);
                 report.concerns(&(actor, client, overcharged_order(state, *client, *coins)));
             }
-            Fact::Sums { upto, sum } => self.check_replica_checksums_agree(actor, *upto, *sum, report),
-            Fact::Did { client, number, step, pieces, .. } => {
+            Fact::Checksum { upto, sum } => self.check_replica_checksums_agree(actor, *upto, *sum, report),
+            Fact::StepApplied { client, number, step, pieces, .. } => {
                 self.order_progress_by_client_step.insert((*client, *step), (*number, *pieces));
                 self.check_atomicity(*client, report);
             }
@@ -122,7 +122,7 @@ impl Monitor {
                     let sentence = format!(
                         "once a server had been added, {actor}'s order timed out after {took}, although there were no faults"
                     );
-                    report.violation(Invariant::ScaleOutDropsNoOrders, sentence);
+                    report.violation(Invariant::SafeScaleOut, sentence);
                     report.concerns(&(actor, self.last_added_server));
                 }
             }
@@ -147,7 +147,7 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         let (other, known) = *self.first_checksum_by_log_index.entry(entries).or_insert((server, sum));
-        report.violation_if(known != sum, Invariant::ReplicasAgree, || {
+        report.violation_if(known != sum, Invariant::ReplicaAgreement, || {
             let entries = pluralize(entries, "log entry");
             format!("{server} and {other} are in different states after applying the same {entries}")
         });
@@ -165,7 +165,7 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         let known = self.newest_order_seen_by_reader.entry((client, customer)).or_default();
-        report.violation_if(nth < *known, Invariant::MonotonicReads, || {
+        report.violation_if(nth < *known, Invariant::MonotonicSession, || {
             format!("{client} was told that {customer}'s latest order is order {nth}, although it already knew of order {known}")
         });
         let saw = |nth| Fact::Saw { whom: customer, nth };
@@ -183,7 +183,7 @@ impl Monitor {
                 Some((of, pieces)) if *of == number => *pieces,
                 _ => 0,
             };
-            report.violation_if(applied != due, Invariant::OrderIsAtomic, || {
+            report.violation_if(applied != due, Invariant::OrderAtomicity, || {
                 let (step, applied) = (step.action_name(false), pluralize(applied.into(), "item"));
                 format!("{client}'s order {number} has finished, but its “{step}” step was applied to {applied} instead of {due}")
             });
@@ -210,7 +210,7 @@ impl Monitor {
         if self.latency_target_outcomes.is_success_rate_below(50, MIN_LATENCY_SAMPLES) {
             let (orders, limit) = (self.latency_target_outcomes.describe_successes(), self.latency_target);
             let sentence = format!("{orders} orders completed within {limit}, although there were no faults");
-            report.violation(Invariant::LatencyTargetMet, sentence);
+            report.violation(Invariant::LatencyTarget, sentence);
         }
         true
     }
@@ -221,7 +221,7 @@ impl Monitor {
             && let Some(before) = self.sample_duration_before_scale_out.take()
             && self.order_completion_times.front().is_some_and(|first| at.since(*first) > before)
         {
-            report.goal_reached(Invariant::SometimesScaleOutSlowdown);
+            report.goal_reached(Invariant::AddingServerLowersThroughput);
         }
     }
 }
@@ -262,14 +262,15 @@ mod tests {
     fn reading_an_older_order_violates_monotonic_reads() {
         let saw = |nth| Fact::Saw { whom: ActorId::client(2), nth };
         assert!(violations_after(&[saw(0), saw(2), saw(2), saw(5)]).is_empty());
-        assert_eq!(violations_after(&[saw(2), saw(1)]), ["nobody goes back in time"]);
+        assert_eq!(violations_after(&[saw(2), saw(1)]), ["monotonic-session"]);
         let done = Fact::Bought { nth: 3, took: Span::ZERO, partner: false };
-        assert_eq!(violations_after(&[done, Fact::Saw { whom: N3, nth: 2 }]), ["nobody goes back in time"]);
+        assert_eq!(violations_after(&[done, Fact::Saw { whom: N3, nth: 2 }]), ["monotonic-session"]);
     }
 
     #[test]
     fn a_partially_applied_order_violates_atomicity() {
-        let did = |step, pieces| Fact::Did { client: C1, number: 4, step, pieces, undone: pieces == 0 };
+        let did =
+            |step, pieces| Fact::StepApplied { client: C1, number: 4, step, pieces, undone: pieces == 0 };
         let all = [OrderStep::ReserveItems, OrderStep::ChargeClient, OrderStep::RecordOrder]
             .map(|step| did(step, 3));
         let ends = |done| Fact::Ends { client: C1, number: 4, pieces: 3, done };
@@ -280,11 +281,11 @@ mod tests {
                 did(OrderStep::ChargeClient, 0),
                 ends(false)
             ]),
-            ["all of an order or nothing"]
+            ["order-atomicity"]
         );
         assert_eq!(
             violations_after(&[&all[..], &[ends(true), did(OrderStep::ChargeClient, 0)]].concat()),
-            ["all of an order or nothing"]
+            ["order-atomicity"]
         );
         assert!(
             violations_after(&[

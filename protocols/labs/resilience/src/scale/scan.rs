@@ -14,7 +14,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<(Invaria
             let (coins, owed) = (charge.coins, order.unit_price() * u64::from(order.pieces));
             if coins != owed {
                 let sentence = format!("{node} charged {client} {coins} coins instead of {owed}");
-                violations.push((Invariant::ChargedExactlyOnce, sentence));
+                violations.push((Invariant::CorrectCharge, sentence));
             }
         }
     }
@@ -38,7 +38,7 @@ fn partially_applied_order_violations(cluster: &Cluster<'_, ScalingLab>) -> Vec<
                 let sentence = format!(
                     "the “{step}” step of {client}'s order was applied to {applied} instead of {due}"
                 );
-                violations.push((Invariant::OrderIsAtomic, sentence));
+                violations.push((Invariant::OrderAtomicity, sentence));
             }
         }
     }

@@ -97,7 +97,7 @@ impl Server {
         context.report_fact(Fact::Serves { part });
         if is_leader {
             if recovered_log_length > 0 {
-                context.report_fact(Fact::Returns { entries: recovered_log_length });
+                context.report_fact(Fact::Recovered { entries: recovered_log_length });
             }
             context.set_timer(Timer::Heartbeat, Span::ZERO);
         }
@@ -144,10 +144,10 @@ impl Server {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(Timer::FlushPendingLogWork) => self.flush_pending_log_work(context),
+            Event::Timer(Timer::Batch) => self.flush_pending_log_work(context),
             Event::Timer(Timer::Heartbeat) => self.on_heartbeat(context),
-            Event::Timer(Timer::Again(peer)) => self.on_append_timeout(ActorId::node(peer), context),
-            Event::Timer(Timer::UtilisationTick) => self.utilisation_meter.on_second_elapsed(context),
+            Event::Timer(Timer::Retransmit(peer)) => self.on_append_timeout(ActorId::node(peer), context),
+            Event::Timer(Timer::Metrics) => self.utilisation_meter.on_second_elapsed(context),
             Event::Synced(sync) => {
                 self.journal.on_synced(sync, context);
                 self.advance_commit_index(context);
@@ -163,9 +163,9 @@ impl Server {
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
-            Message::Buy { .. } | Message::Look { .. } if self.is_over_thread_limit(context) => {}
+            Message::Buy { .. } | Message::Lookup { .. } if self.is_over_thread_limit(context) => {}
             Message::Buy { number, order } => self.on_order(from, number, order, context),
-            Message::Look { number: request_id, whom: customer, seen: min_applied_index } => {
+            Message::Lookup { number: request_id, whom: customer, seen: min_applied_index } => {
                 self.on_read(PendingRead { client: from, request_id, customer, min_applied_index }, context);
             }
             Message::Append { life, after, before, entries, committed } => {
@@ -182,10 +182,10 @@ impl Server {
                 if fits {
                     self.commit_index = self.commit_index.max(committed.min(upto));
                 }
-                self.journal.send_when_durable(from, Message::Has { life, upto, fits }, context);
+                self.journal.send_when_durable(from, Message::Ack { life, upto, fits }, context);
                 self.schedule_log_work_flush(context);
             }
-            Message::Has { life, upto, fits } => self.on_ack(from, life, upto, fits, context),
+            Message::Ack { life, upto, fits } => self.on_ack(from, life, upto, fits, context),
             _ => {}
         }
     }
@@ -194,13 +194,13 @@ impl Server {
     /// ran one thread per peer and hit the operating system's limit.
     fn is_over_thread_limit(&self, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
-        let (needed, most) = (self.cluster_members(settings.nodes).count(), settings.threads);
+        let (needed, most) = (self.cluster_members(settings.nodes).count(), settings.max_threads);
         let lacks = settings.potholes.thread_per_peer && needed > most;
         if lacks {
             context.rule("accept", || {
                 format!("drops the request, because it needs {needed} threads and is limited to {most}")
             });
-            context.report_fact(Fact::NoThread { needed, most });
+            context.report_fact(Fact::ThreadLimit { needed, most });
         }
         lacks
     }
@@ -266,7 +266,7 @@ impl Server {
     /// Serves or delays a read, which may be stale but never older than what its client has seen. A restarted leader first
     /// applies its whole recovered log, because it may have acknowledged any of those entries.
     fn on_read(&mut self, read: PendingRead, context: &mut Context<'_>) {
-        if !self.is_leader() && context.settings().reads == ReadPolicy::LeaderOnly {
+        if !self.is_leader() && context.settings().reads == ReadPolicy::Leader {
             return context
                 .rule("read", || "ignores the read because only the leader serves reads".to_owned());
         }
@@ -281,12 +281,12 @@ impl Server {
         if applied >= min_index {
             return self.serve_read(read, context);
         }
-        context.report_fact(Fact::Parks { client: read.client });
+        context.report_fact(Fact::ReadDelayed { client: read.client });
         self.pending_reads.push(read);
     }
 
     fn serve_read(&mut self, read: PendingRead, context: &mut Context<'_>) {
-        self.utilisation_meter.spend_cpu_on_client_work(context.settings().query, context);
+        self.utilisation_meter.spend_cpu_on_client_work(context.settings().read_time, context);
         self.utilisation_meter.record_read();
         let found = self.shop_state.latest_order(read.customer).copied();
         self.reply_to_client(read.client, read.request_id, ClientResponse::Found(found), context);
@@ -302,8 +302,8 @@ impl Server {
     /// Schedules a call to `flush_pending_log_work` with a zero-delay timer, unless one is already scheduled. Messages that have
     /// already arrived are handled first, so their work joins the same batch.
     fn schedule_log_work_flush(&self, context: &mut Context<'_>) {
-        if !context.is_timer_set(Timer::FlushPendingLogWork) {
-            context.set_timer(Timer::FlushPendingLogWork, Span::ZERO);
+        if !context.is_timer_set(Timer::Batch) {
+            context.set_timer(Timer::Batch, Span::ZERO);
         }
     }
 
@@ -342,7 +342,7 @@ impl Server {
             self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
             let before = self.log.leader_incarnation_at(after);
             context.send(server, Message::Append { life, after, before, entries, committed });
-            context.set_timer(Timer::Again(server.number()), resend);
+            context.set_timer(Timer::Retransmit(server.number()), resend);
         }
     }
 
@@ -359,10 +359,10 @@ impl Server {
                 (peer.appends_in_flight, peer.sent_commit_index) = (1, committed);
                 self.utilisation_meter.spend_cpu_on_peer_messages(1, context);
                 context.send(*server, Message::Append { life, after, before, entries: [].into(), committed });
-                context.set_timer(Timer::Again(server.number()), context.settings().resend);
+                context.set_timer(Timer::Retransmit(server.number()), context.settings().retransmit_timeout);
             }
         }
-        context.set_timer(Timer::Heartbeat, context.settings().beat);
+        context.set_timer(Timer::Heartbeat, context.settings().heartbeat_interval);
     }
 
     /// Resends from the follower's last confirmed index after a timeout.
@@ -408,7 +408,7 @@ impl Server {
             peer.next_index = peer.resend_from_index;
         }
         if peer.appends_in_flight == 0 {
-            context.cancel_timer(Timer::Again(server.number()));
+            context.cancel_timer(Timer::Retransmit(server.number()));
         }
         self.advance_commit_index(context);
         self.schedule_log_work_flush(context);
@@ -476,7 +476,7 @@ impl Server {
                 if !context.assert_or_abort(number > self.applied_index, reason) {
                     return (prev_index, false);
                 }
-                context.report_fact(Fact::Drops { upto: number - 1 });
+                context.report_fact(Fact::Truncated { upto: number - 1 });
                 self.log.truncate(number - 1);
                 self.journal.write(DiskWrite::Cut(number - 1), number - 1, context);
             }
@@ -521,7 +521,10 @@ impl Server {
                 }
             }
             if self.applied_index.is_multiple_of(ENTRIES_PER_CHECKSUM) {
-                context.report_fact(Fact::Sums { upto: self.applied_index, sum: self.shop_state.checksum() });
+                context.report_fact(Fact::Checksum {
+                    upto: self.applied_index,
+                    sum: self.shop_state.checksum(),
+                });
             }
             if self.applied_index.is_multiple_of(ENTRIES_PER_CHECKPOINT) {
                 let write = DiskWrite::CarriedOut { upto: self.applied_index, twice };

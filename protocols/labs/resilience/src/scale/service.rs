@@ -68,21 +68,21 @@ impl Microservice {
                 }
             }
             // Only the order service stores orders.
-            Event::Message { from, message: Message::Look { number, whom, .. } }
+            Event::Message { from, message: Message::Lookup { number, whom, .. } }
                 if self.handled_step == OrderStep::RecordOrder =>
             {
-                self.utilisation_meter.spend_cpu_on_client_work(context.settings().query, context);
+                self.utilisation_meter.spend_cpu_on_client_work(context.settings().read_time, context);
                 self.utilisation_meter.record_read();
                 let answer = ClientResponse::Found(self.shop_state.latest_order(whom).copied());
                 let reply = Message::Reply { number, answer, at: 0, servers: ServerSet::default() };
                 self.journal.send_when_durable(from, reply, context);
             }
-            Event::Timer(Timer::Again(client)) => {
+            Event::Timer(Timer::Retransmit(client)) => {
                 if let Some(call) = self.calls_awaiting_external_supplier.remove(&ActorId::client(client)) {
                     self.apply_step(call, context);
                 }
             }
-            Event::Timer(Timer::UtilisationTick) => self.utilisation_meter.on_second_elapsed(context),
+            Event::Timer(Timer::Metrics) => self.utilisation_meter.on_second_elapsed(context),
             Event::Synced(sync) => self.journal.on_synced(sync, context),
             _ => {}
         }
@@ -102,18 +102,18 @@ impl Microservice {
         }
         let before = self.calls_awaiting_external_supplier.insert(id.client, request);
         if before.is_none_or(|before| before.order_id != id || before.item_count != item_count) {
-            let partner = context.settings().partner;
+            let partner = context.settings().partner_latency;
             context.rule("step", || {
                 format!("waits {partner} for the external partner that supplies {}", order.good)
             });
-            context.set_timer(Timer::Again(id.client.number()), partner);
+            context.set_timer(Timer::Retransmit(id.client.number()), partner);
         }
     }
 
     fn apply_step(&mut self, request: OrderStepRequest, context: &mut Context<'_>) {
         let OrderStepRequest { order_id: id, order, item_count: upto, is_compensation: undo, .. } = request;
         let (OrderId { client, number }, step) = (id, self.handled_step);
-        self.utilisation_meter.spend_cpu_on_client_work(context.settings().step, context);
+        self.utilisation_meter.spend_cpu_on_client_work(context.settings().step_time, context);
         let twice = context.settings().runs_old_code_version(Architecture::Microservices, context.me());
         let price = if step == OrderStep::LookUpPrice { order.unit_price() } else { request.unit_price };
         let found = match step {
@@ -143,7 +143,7 @@ impl Microservice {
                 context.concerns(&id);
                 self.journal.write(DiskWrite::Change(change), 0, context);
                 let pieces = change.mark.pieces;
-                context.report_fact(Fact::Did { client, number, step, pieces, undone: undo });
+                context.report_fact(Fact::StepApplied { client, number, step, pieces, undone: undo });
                 if let Some((coins, owed)) = self.shop_state.charged_vs_owed_if_different(id, &order) {
                     context.report_fact(Fact::Overcharges { client, coins, owed });
                 }

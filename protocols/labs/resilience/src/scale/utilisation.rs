@@ -29,7 +29,7 @@ pub struct UtilisationMeter {
 
 impl UtilisationMeter {
     pub fn start(context: &mut Context<'_>) -> Self {
-        context.set_timer(Timer::UtilisationTick, Span::secs(1));
+        context.set_timer(Timer::Metrics, Span::secs(1));
         Self::default()
     }
 
@@ -46,7 +46,7 @@ impl UtilisationMeter {
 
     /// Spends the processing time for `count` messages from or to other nodes.
     pub fn spend_cpu_on_peer_messages(&mut self, count: u64, context: &mut Context<'_>) {
-        let span = context.settings().message * count;
+        let span = context.settings().message_time * count;
         self.current_second_totals.coordination_time = self.current_second_totals.coordination_time + span;
         context.simulate_processing_time(span);
     }
@@ -66,6 +66,6 @@ impl UtilisationMeter {
         let (own, others) = self.last_second_totals.client_vs_coordination_percent();
         let CpuTimeTotals { orders, reads, .. } = self.last_second_totals;
         context.report_fact(Fact::Busy { own, others, orders, reads });
-        context.set_timer(Timer::UtilisationTick, Span::secs(1));
+        context.set_timer(Timer::Metrics, Span::secs(1));
     }
 }

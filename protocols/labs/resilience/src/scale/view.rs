@@ -5,7 +5,6 @@
 //! front end has `open` and `line`. A client has `took` and `looked`, the latencies of its latest order and lookup in
 //! milliseconds.
 
-use super::names::DISPLAY_NAMES;
 use super::{Actor, DurableState, FrontEnd, NodeRole, OrderStep, ScalingLab, Server};
 use sim::kit::inspector::*;
 use sim::view::{Bar, Gauge};
@@ -13,11 +12,11 @@ use sim::view::{Bar, Gauge};
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableState, view: &mut ActorView) {
     let Some(actor) = state else { return };
     if let Actor::Client(client) = actor {
-        client.fill_view(view, |request| DISPLAY_NAMES.reword(&request.label()).into_owned());
+        client.fill_view(view, |request| request.label());
         let latencies = [client.memory.last_order_latency, client.memory.last_lookup_latency];
         let [order, lookup] = latencies.map(|latency| latency.map(|latency| latency.0 / 1_000_000));
-        view.add_field_if_some("took", "latest order latency (ms)", order, "bought");
-        view.add_field_if_some("looked", "latest read latency (ms)", lookup, "");
+        view.add_field_if_some("order-latency", "latest order latency (ms)", order, "bought");
+        view.add_field_if_some("read-latency", "latest read latency (ms)", lookup, "");
     }
     let (Some(part), Some(meter)) = (node_role(actor), actor.utilisation_meter()) else { return };
     let done = meter.last_second_cpu_totals();
@@ -39,15 +38,15 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, _: &DurableState
     view.badge = format!("{busy}% busy");
     view.add_field("orders", "orders in the last second", done.orders, "busy");
     view.add_field("reads", "reads in the last second", done.reads, "busy");
-    view.add_field("own", "time on orders and reads (%)", own, "busy");
-    view.add_field("others", "time on coordination (%)", others, "busy");
+    view.add_field("client-work", "time on orders and reads (%)", own, "busy");
+    view.add_field("coordination", "time on coordination (%)", others, "busy");
     if let Some((log, committed)) = actor.server().map(Server::log_length_and_commit_index) {
         view.add_field("log", "log length", log, "");
         view.add_field("committed", "commit index", committed, "");
     }
     if let Some((open, line)) = actor.front().map(FrontEnd::running_and_queued_counts) {
         view.add_field("open", "orders in progress", open, "ends");
-        view.add_field("line", "queued orders", line, "ends");
+        view.add_field("queued", "queued orders", line, "ends");
     }
 }
 

@@ -20,7 +20,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, past: &TraceSoFar<'_>) -> Whiteboard {
     let recent = ChartTimeWindow::new(past, Span::secs(10));
     let facts = recent.facts::<Fact>();
     let members = cluster_members(cluster);
-    let first = match cluster.settings.shape {
+    let first = match cluster.settings.architecture {
         Architecture::Monolith => throughput_panel(cluster, &recent, &facts),
         Architecture::Microservices => call_chain_panel(cluster, &recent),
     };
@@ -51,7 +51,7 @@ fn node_load_last_second(cluster: &Cluster<'_>, node: ActorId) -> Option<CpuTime
 }
 
 fn node_label(node: ActorId, settings: &Settings) -> String {
-    let part = match (settings.shape, node.number()) {
+    let part = match (settings.architecture, node.number()) {
         (Architecture::Monolith, 1) => "leader",
         (Architecture::Monolith, _) => "follower",
         (_, 1) => "front end",
@@ -70,8 +70,8 @@ fn node_heading(node: ActorId, settings: &Settings) -> DiagramItem {
 /// Whether the monolith's servers exceed their thread limit in a cluster of `members`. That happens only with the planted bug
 /// `thread_per_peer`.
 fn is_over_thread_limit(settings: &Settings, members: ServerSet) -> bool {
-    let needs_too_many = settings.potholes.thread_per_peer && members.count() > settings.threads;
-    settings.shape == Architecture::Monolith && needs_too_many
+    let needs_too_many = settings.potholes.thread_per_peer && members.count() > settings.max_threads;
+    settings.architecture == Architecture::Monolith && needs_too_many
 }
 
 /// Returns two curves of measured throughput against the number of servers: `[orders per second, reads per second]`. They cover
@@ -103,12 +103,12 @@ fn throughput_curves(servers: u32, recent: &ChartTimeWindow<'_>, facts: &TimedFa
 /// processing time and fsync latency.
 fn max_monolith_ops_per_second(settings: &Settings, servers: f64) -> [f64; 2] {
     let batch = settings.batch_window_timeout().0.min(settings.clients.max(1).into()) as f64;
-    let replication = 2.0 * (servers - 1.0) * settings.message.seconds() / batch;
+    let replication = 2.0 * (servers - 1.0) * settings.message_time.seconds() / batch;
     let per_order = settings.order_processing_time().seconds() + replication;
     let mean_sync = (settings.sync_min + settings.sync_max).seconds() / 2.0;
-    let fsync = if settings.potholes.sync_each { mean_sync } else { 0.0 };
-    let readers = if settings.reads == ReadPolicy::AnyServer { servers } else { 1.0 };
-    [1.0 / per_order.max(fsync), readers / settings.query.seconds()]
+    let fsync = if settings.potholes.no_batching { mean_sync } else { 0.0 };
+    let readers = if settings.reads == ReadPolicy::Any { servers } else { 1.0 };
+    [1.0 / per_order.max(fsync), readers / settings.read_time.seconds()]
 }
 
 fn throughput_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: &TimedFacts<'_>) -> Panel {
@@ -134,7 +134,7 @@ fn throughput_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
         (Some((0.5, right)), Some((1.0, top * 3.0)), true);
     let is_out = is_over_thread_limit(settings, members);
     if is_out {
-        let left = f64::from(settings.threads) + 0.5;
+        let left = f64::from(settings.max_threads) + 0.5;
         chart.labelled_x_ranges.push((left, right, DiagramItem::new("out of threads", ItemStyle::Violation)));
     }
     let mut panel = Panel::new("Throughput against servers", Diagram::Chart(chart)).with_id("throughput");
@@ -183,7 +183,7 @@ fn call_chain_panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>) -> Pane
 
 fn utilisation_panel(cluster: &Cluster<'_>, members: ServerSet) -> Panel {
     let (settings, is_out) = (cluster.settings, is_over_thread_limit(cluster.settings, members));
-    let (needed, limit) = (members.count(), settings.threads);
+    let (needed, limit) = (members.count(), settings.max_threads);
     let meter = |node: ActorId| {
         let busy = node_load_last_second(cluster, node).map(|done| done.client_vs_coordination_percent());
         // A task counts in full in one second even if it runs into the next, so the sum can exceed 100.
@@ -221,7 +221,9 @@ fn overbilling_panel(settings: &Settings, members: ServerSet, facts: &TimedFacts
     })?;
     let mut grid = Grid::with_columns("", ["code version", "charges"]);
     let payments = Settings::service_node(OrderStep::ChargeClient);
-    for node in members.iter().filter(|node| settings.shape == Architecture::Monolith || *node == payments) {
+    for node in
+        members.iter().filter(|node| settings.architecture == Architecture::Monolith || *node == payments)
+    {
         let style = violation_style_if(node == culprit, ItemStyle::Plain);
         let (version, coins) = if node == culprit { ("old", coins) } else { ("new", owed) };
         let cells = [DiagramItem::new(version, style), DiagramItem::new(&format!("{coins} coins"), style)];
@@ -253,7 +255,7 @@ fn latency_panel(settings: &Settings, recent: &ChartTimeWindow<'_>, facts: &Time
         timeouts.extend(timeout.map(|took: Span| (end.seconds(), took.seconds() * 1e3)));
     }
     let (target, is_slow) =
-        (settings.latency_target(), recent.is_first_violation_of(Invariant::LatencyTargetMet.name()));
+        (settings.latency_target(), recent.is_first_violation_of(Invariant::LatencyTarget.name()));
     let worst = medians.iter().chain(&timeouts).fold(0.0, |worst, point| point.1.max(worst));
     let mut chart = recent.empty_chart("ms");
     let style = violation_style_if(is_slow, ItemStyle::SeriesColour(0));
@@ -265,9 +267,9 @@ fn latency_panel(settings: &Settings, recent: &ChartTimeWindow<'_>, facts: &Time
     chart.limit_lines.push((target.seconds() * 1e3, DiagramItem::new("target", ItemStyle::Plain)));
     recent.shade_outages(&mut chart, Settings::ORDER_ENTRY_NODE);
     let cause = match settings.potholes {
-        potholes if potholes.one_queue => ", because they queue behind each other",
+        potholes if potholes.single_queue => ", because they queue behind each other",
         potholes if potholes.call_per_item => ", because every item needs its own calls",
-        potholes if potholes.sync_each => ", because each needs its own fsync",
+        potholes if potholes.no_batching => ", because each needs its own fsync",
         _ => "",
     };
     let problem = (is_slow && worst > target.seconds() * 1e3)

@@ -35,15 +35,15 @@ impl Requests for StatelessClient {
     ) -> Option<Span> {
         let node = random_server(context.settings().storage_server_ids(), context);
         pending.node = node;
-        context.report_fact(Fact::Asked { node });
+        context.report_fact(Fact::RequestSent { node });
         context.rule("request", || format!("sends its request to {node}, a randomly chosen storage server"));
         context.send(node, Message::Get { number: pending.number });
         Some(context.settings().client_retry_timeout())
     }
 
     fn gave_up(&mut self, _: &OutstandingRequest<()>, context: &mut Context<'_>) {
-        context.report_fact(Fact::ClientGaveUp);
-        let limit = context.settings().give_up;
+        context.report_fact(Fact::Failed);
+        let limit = context.settings().client_deadline;
         context.rule("request", || format!("gives up, because no storage server served it within {limit}"));
     }
 
@@ -51,7 +51,7 @@ impl Requests for StatelessClient {
         match message {
             Message::Here { number } => {
                 let Some(pending) = client.take_request_for_response(number, context) else { return };
-                context.report_fact(Fact::Answered { node: from });
+                context.report_fact(Fact::ResponseReceived { node: from });
                 client.complete_request(pending.id, OperationOutcome::Ok, None, from, context);
             }
             Message::OutOfService { number } => {
@@ -59,7 +59,7 @@ impl Requests for StatelessClient {
                 context.describe_response(pending.id, format_args!("{from} is out of service"));
                 context.report_fact(Fact::TurnedAway { node: from });
                 // Pause briefly, so that a client that every server rejects does not retry in a tight loop.
-                context.set_timer(Timer::ClientRetry, Span::millis(50));
+                context.set_timer(Timer::Retry, Span::millis(50));
             }
             _ => {}
         }

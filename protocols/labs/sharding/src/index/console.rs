@@ -37,8 +37,8 @@ impl OperatorConsole {
     /// Starts the console from its durable state. If that holds a restart command, the restart counts as unfinished until its
     /// index server reports otherwise.
     pub fn start(durable: &DurableRestartState, context: &mut Context<'_>) -> Self {
-        context.report_fact(Fact::Watches { unsure: durable.last_command.is_some() });
-        context.set_timer(Timer::RestartStatusTick, STATUS_REPORT_INTERVAL);
+        context.report_fact(Fact::ConsoleStarted { unsure: durable.last_command.is_some() });
+        context.set_timer(Timer::Status, STATUS_REPORT_INTERVAL);
         let last_restart = durable.last_command;
         context.settle_goals(|&PlannedRestart(node): &PlannedRestart| {
             last_restart
@@ -85,7 +85,7 @@ impl OperatorConsole {
         let is_wanted = |index: &ActorId| node == Settings::CONSOLE_NODE || *index == node;
         for index in context.settings().index_server_ids().filter(is_wanted) {
             context.await_goal(PlannedRestart(index), format!("{index} has not been restarted"));
-            if context.settings().potholes.all_at_once {
+            if context.settings().potholes.restart_all_at_once {
                 context.rule("plan", || {
                     format!("restarts {index} without checking that the other index servers are serving")
                 });
@@ -145,7 +145,7 @@ impl OperatorConsole {
             self.send_restart_command(command, context);
         }
         self.try_start_next_restart(context);
-        context.set_timer(Timer::RestartStatusTick, STATUS_REPORT_INTERVAL);
+        context.set_timer(Timer::Status, STATUS_REPORT_INTERVAL);
     }
 
     /// Starts the next queued restart if the previous one has completed and all other index servers are serving.
@@ -177,7 +177,7 @@ impl OperatorConsole {
         // Only reports received after this command count.
         self.last_serving_report_at.clear();
         self.unsynced_writes.write_and_sync(command, context);
-        context.report_fact(Fact::Orders { node: target_server, order: command.command_number });
+        context.report_fact(Fact::RestartSent { node: target_server, order: command.command_number });
         self.send_restart_command(command, context);
     }
 

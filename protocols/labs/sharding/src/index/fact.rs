@@ -16,13 +16,13 @@ pub enum Fact {
     #[says("{}", describe_console_start(me, *unsure))]
     #[values()]
     #[role(CONSOLE_ROLE)]
-    Watches { unsure: bool },
+    ConsoleStarted { unsure: bool },
     #[says("operator console {me} delays the restart of index server {node} ({} queued)", pluralize(*waiting, "restart"))]
     #[matters]
     Waits { node: ActorId, waiting: u64 },
     #[says("operator console {me} tells index server {node} to restart")]
     #[matters]
-    Orders { node: ActorId, order: u64 },
+    RestartSent { node: ActorId, order: u64 },
     /// An index server started loading its index, after a planned restart if `ordered` and otherwise after a crash.
     #[says("index server {me} starts loading its index after {}", if *ordered { "a planned restart" } else { "a crash" })]
     #[values(u8::from(*ordered))]
@@ -30,7 +30,6 @@ pub enum Fact {
     Loads { ordered: bool },
     #[says("index server {me} has loaded its index and is serving lookups")]
     #[role(INDEX_SERVER_ROLE)]
-    #[named("serves")]
     IndexLoaded,
     #[says("index server {me} has {} in its queue", pluralize(*length, "lookup"))]
     Queue { length: u64 },
@@ -59,22 +58,21 @@ pub enum Fact {
     /// A storage server sent the lookup with ID `number` to index server `node`, after `tries` consecutive timeouts.
     #[says("storage server {me} sends lookup request {} to index server {node}{}", strip_incarnation_bits(*number), timeout_count_suffix(*tries))]
     #[matters(*tries > 0)]
-    Asks { node: ActorId, number: u64, tries: u64 },
+    LookupSent { node: ActorId, number: u64, tries: u64 },
     #[says("storage server {me} serves client {client}")]
     Served { client: ActorId },
     #[says("storage server {me} discards index server {node}'s late response to lookup request {}", strip_incarnation_bits(*number))]
     #[matters]
     Late { node: ActorId, number: u64 },
     #[says("client {me} sends a request to storage server {node}")]
-    Asked { node: ActorId },
+    RequestSent { node: ActorId },
     #[says("client {me} receives a response from storage server {node}")]
-    Answered { node: ActorId },
+    ResponseReceived { node: ActorId },
     #[says("client {me} is turned away because storage server {node} is out of service")]
     TurnedAway { node: ActorId },
     #[says("client {me} gives up because no storage server served its request in time")]
     #[matters]
-    #[named("failed")]
-    ClientGaveUp,
+    Failed,
 }
 
 fn timeout_count_suffix(timeout_count: u64) -> String {

@@ -25,7 +25,7 @@ pub(super) const ABOUT: LabDescription = LabDescription {
 pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     CommandSpec::request("get", "get c1", "The client sends a request to a random storage server."),
     CommandSpec::operator(
-        "refresh",
+        "planned-restart",
         "planned-restart n2",
         "The operator console restarts the given index server. Use n1, the console itself, to restart \
          all of them.",
@@ -35,7 +35,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 /// Declares each node's kind and connections for the app to show: clients call storage servers, storage servers call index
 /// servers, and the console restarts index servers.
 pub(super) fn actor_roles(settings: &Settings) -> Roster {
-    let (index, storage) = (node_ids(2, settings.index), node_ids(2 + settings.index, settings.storage));
+    let (index, storage) =
+        (node_ids(2, settings.index_servers), node_ids(2 + settings.index_servers, settings.storage_servers));
     Roster::default()
         .with_kind("operator console", ActorIcon::Controller, &[Settings::CONSOLE_NODE])
         .with_kind("index server", ActorIcon::Index, &index)
@@ -52,7 +53,7 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard()
         .without(&[SlowNode, ClockStep, FailingDisk, FullDisk])
         .with_max_drift_ppb(50_000_000)
-        .with(&[Verb("refresh {node}")])
+        .with(&[Verb { text: "planned-restart {node}", stream: 0x4b4f_dca4_5c93_b3cc }])
 }
 
 /// The guarantees that the lab claims under these settings.
@@ -62,10 +63,10 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
-    let mut claims = vec![always(Invariant::OneRestartAtATime)];
+    let mut claims = vec![always(Invariant::RollingRestart)];
     // With the index on the request path there are no leases to judge.
     if !settings.on_path {
-        claims.push(always(Invariant::ServesOnlyWithValidLease));
+        claims.push(always(Invariant::ValidLease));
     }
     if settings.can_guarantee_progress() {
         claims.push(GuaranteeClaim::liveness(settings.max_recovery_time(), false, faults));

@@ -13,13 +13,13 @@ sim::measures! {
     let useful = count_facts!(trace, Fact::Leased { .. }) + count_served_after_lookup(trace);
 
     /// Successful client requests per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// Share of finished client requests that succeeded.
     availability in "%" = answers.success_percent();
     /// Longest period in which no client request succeeded.
     outage in "s" = trace.observed_outage(end, |_| true).map_or(f64::NAN, Span::seconds);
     /// Lookups sent to the index servers per second.
-    questions in "1/s" = count_facts!(trace, Fact::Asks { .. }) / end.seconds();
+    lookups in "1/s" = count_facts!(trace, Fact::LookupSent { .. }) / end.seconds();
     /// Share of the index servers' responses that arrived too late to be used.
     wasted in "%" = percent(late, late + useful);
 }

@@ -11,11 +11,11 @@ pub enum Message {
     #[says("lookup {}", strip_incarnation_bits(*number))]
     #[detail("lookup request {} asks the index for the storage server's membership data", strip_incarnation_bits(*number))]
     #[asks]
-    Ask { number: u64 },
+    Lookup { number: u64 },
     #[says("result {}", strip_incarnation_bits(*number))]
     #[detail("response to lookup request {}, with the storage server's membership data", strip_incarnation_bits(*number))]
     #[bytes(4_000)]
-    Answer { number: u64 },
+    LookupResult { number: u64 },
     /// The operator console tells an index server to restart. `order` is the command's sequence number.
     #[says("restart")]
     #[detail("restart command {order}")]
@@ -38,13 +38,13 @@ pub enum Message {
     /// A client's request to a storage server. `number` is the request ID, which the reply repeats.
     #[asks]
     Get { number: u64 },
-    #[named("reply")]
     #[says("ok")]
+    #[named("reply")]
     Here { number: u64 },
     /// A storage server rejects the client request with ID `number`, because it has no valid lease.
-    #[named("reply")]
     #[says("unavailable")]
     #[detail("the storage server is out of service")]
+    #[named("reply")]
     OutOfService { number: u64 },
 }
 

@@ -12,8 +12,8 @@
 //!
 //! # Storage servers                              [`storage::StorageServer`]
 //! Storage servers retry lookups with backoff. In DynamoDB's outage, the responses had grown since the timeouts were chosen (the
-//! setting `cost`), and the metadata service lacked the capacity for all servers at once, so a brief network disruption was
-//! enough. The outage ended when AWS paused the lookups and added capacity (here `shed=on`, a longer `backoff` or a smaller
+//! setting `lookup_time`), and the metadata service lacked the capacity for all servers at once, so a brief network disruption was
+//! enough. The outage ended when AWS paused the lookups and added capacity (here `load_shedding=on`, a longer `backoff` or a smaller
 //! `cost`, during a run). AWS's account does not say whether its storage servers backed off; retrying without backoff is this
 //! lab's own pothole.
 //!
@@ -70,38 +70,29 @@ pub enum Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// A periodic tick, on which an index server sends its status report and the console resends any unfinished restart command.
-    #[named("pace")]
-    RestartStatusTick,
+    Status,
     /// An index server finishes loading its index.
     #[shown]
-    #[named("load")]
-    IndexLoaded,
+    Load,
     /// An index server finishes processing a lookup.
-    #[named("answer")]
-    LookupProcessed,
+    LookupDone,
     /// A storage server sends a lookup to renew its lease.
-    #[named("ask")]
-    RenewLease,
+    Renew,
     /// A storage server's lookup times out.
-    #[named("patience")]
     LookupTimeout,
     /// A storage server's lease expires.
     #[shown]
-    #[named("expire")]
-    LeaseExpiry,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Expire,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(
     standard_layout,
     relations = lab::relations,
     without(figures),
-    nodes = 1 + settings.index + settings.storage,
+    nodes = 1 + settings.index_servers + settings.storage_servers,
     no_load_settings = ["requests=off"],
     scan = monitor::find_violations
 )]
@@ -139,7 +130,7 @@ impl Protocol for MetadataOutageLab {
 
     /// Routes a planned restart to the console, whichever server it names.
     fn addressee(verb: &str, actor: ActorId, _: &Cluster<'_, Self>) -> Option<ActorId> {
-        Some(if verb == "refresh" { Settings::CONSOLE_NODE } else { actor })
+        Some(if verb == "planned-restart" { Settings::CONSOLE_NODE } else { actor })
     }
 
     fn by_hand(operation: &OperationRecord) -> Option<String> {
@@ -148,8 +139,8 @@ impl Protocol for MetadataOutageLab {
 
     fn check_verb(verb: &str, arguments: &[Arc<str>]) -> Result<(), String> {
         match verb {
-            "refresh" if arguments.is_empty() => Ok(()),
-            "refresh" => Err("use “planned-restart n2”".to_owned()),
+            "planned-restart" if arguments.is_empty() => Ok(()),
+            "planned-restart" => Err("use “planned-restart n2”".to_owned()),
             _ => StatelessClient::read(verb, arguments),
         }
     }

@@ -38,12 +38,12 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
         }
         match fact {
             Fact::Loads { ordered: true } => {
-                report.goal_reached(SometimesPlannedRestart);
+                report.goal_reached(PlannedRestart);
                 if let Some(other) = self.servers_in_planned_restart.first() {
                     let sentence = format!(
                         "index server {id} began a planned restart while index server {other} was still restarting"
                     );
-                    report.violation(OneRestartAtATime, sentence);
+                    report.violation(RollingRestart, sentence);
                     report.concerns(&(id, other));
                 }
                 self.servers_in_planned_restart.push(id);
@@ -51,14 +51,14 @@ impl sim::Monitor<MetadataOutageLab> for Monitor {
 
             Fact::InService => self.in_service_storage_servers.push(id),
             Fact::Leased { back: true, .. } => {
-                report.goal_reached(SometimesStorageRecovery);
+                report.goal_reached(BackInService);
                 self.in_service_storage_servers.push(id);
             }
             Fact::OutOfService => {
-                report.goal_reached(SometimesStorageOutage);
+                report.goal_reached(OutOfService);
                 self.in_service_storage_servers.retain(|serving| *serving != id);
                 let is_total = self.in_service_storage_servers.is_empty();
-                report.goal_reached_if(is_total, SometimesTotalStorageOutage);
+                report.goal_reached_if(is_total, TotalOutage);
             }
             _ => {}
         }
@@ -79,7 +79,7 @@ impl Monitor {
         let lease = self.leases.entry(id).or_default();
         match fact {
             Fact::InService => lease.expires_at = now + duration,
-            Fact::Asks { number, .. } => (lease.lookup_id, lease.lookup_sent_at) = (*number, now),
+            Fact::LookupSent { number, .. } => (lease.lookup_id, lease.lookup_sent_at) = (*number, now),
             Fact::Leased { number, .. } if *number == lease.lookup_id => {
                 lease.expires_at = lease.lookup_sent_at + duration
             }
@@ -88,7 +88,7 @@ impl Monitor {
                 let sentence = format!(
                     "storage server {id} served client {client} although its lease had expired {over} earlier"
                 );
-                report.violation(ServesOnlyWithValidLease, sentence);
+                report.violation(ValidLease, sentence);
                 report.concerns(&(id, client));
             }
             _ => {}
@@ -105,5 +105,5 @@ pub(super) fn find_violations(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<(
     }
     let servers = join_as_prose_list(restarting.iter().map(|(id, _)| id));
     let sentence = format!("index servers {servers} are in planned restarts at the same time");
-    vec![(OneRestartAtATime, sentence)]
+    vec![(RollingRestart, sentence)]
 }

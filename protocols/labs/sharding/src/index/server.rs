@@ -6,7 +6,7 @@
 //! A restart command is persisted before it is executed. Otherwise the server could execute it again after a crash, when the
 //! console has already moved on to the next server.
 
-use super::Message::{Answer, Ask, Report, Restart};
+use super::Message::{Lookup, LookupResult, Report, Restart};
 use super::console::PlannedRestart;
 use super::console::STATUS_REPORT_INTERVAL;
 use super::{Context, DurableRestartState, Event, Fact, RestartCommand, Settings, Timer};
@@ -39,7 +39,7 @@ pub struct IndexServer {
 impl IndexServer {
     /// Starts the server. The index is already loaded at the start of a run, and must be reloaded after a crash.
     pub fn start(durable: &DurableRestartState, incarnation: u32, context: &mut Context<'_>) -> Self {
-        context.set_timer(Timer::RestartStatusTick, STATUS_REPORT_INTERVAL);
+        context.set_timer(Timer::Status, STATUS_REPORT_INTERVAL);
         let last_executed_restart_number = durable.last_command.map_or(0, |command| command.command_number);
         let mut server =
             Self { is_index_loaded: incarnation == 0, last_executed_restart_number, ..Self::default() };
@@ -67,19 +67,19 @@ impl IndexServer {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Ask { number } } => self.on_lookup(from, number, context),
+            Event::Message { from, message: Lookup { number } } => self.on_lookup(from, number, context),
             Event::Message { message: Restart { order }, .. } => self.on_restart_command(order, context),
             Event::Synced(sync) => self.on_synced(sync, context),
-            Event::Timer(Timer::IndexLoaded) => {
+            Event::Timer(Timer::Load) => {
                 self.is_index_loaded = true;
                 context.report_fact(Fact::IndexLoaded);
                 self.send_status_report(context);
             }
-            Event::Timer(Timer::RestartStatusTick) => {
+            Event::Timer(Timer::Status) => {
                 self.send_status_report(context);
-                context.set_timer(Timer::RestartStatusTick, STATUS_REPORT_INTERVAL);
+                context.set_timer(Timer::Status, STATUS_REPORT_INTERVAL);
             }
-            Event::Timer(Timer::LookupProcessed) => self.finish_lookup(context),
+            Event::Timer(Timer::LookupDone) => self.finish_lookup(context),
             _ => {}
         }
     }
@@ -90,9 +90,9 @@ impl IndexServer {
             self.lookup_queue.clear();
             context.report_fact(Fact::Queue { length: 0 });
         }
-        context.cancel_timer(Timer::LookupProcessed);
-        let load = context.settings().load;
-        context.set_timer(Timer::IndexLoaded, load);
+        context.cancel_timer(Timer::LookupDone);
+        let load = context.settings().load_time;
+        context.set_timer(Timer::Load, load);
         context.report_fact(Fact::Loads { ordered: is_planned });
         context.rule("restart", || format!("reloads its index, and cannot serve lookups for {load}"));
     }
@@ -133,7 +133,7 @@ impl IndexServer {
                 format!("drops a lookup from storage server {requester} because the index is still loading")
             });
         }
-        let limit = context.settings().queue;
+        let limit = context.settings().queue_limit;
         if self.lookup_queue.len() >= usize::from(limit) {
             context.rule("enqueue", || {
                 format!("drops {requester}'s lookup, because its queue has reached the limit of {limit}")
@@ -148,7 +148,7 @@ impl IndexServer {
         self.lookup_queue.push_back(QueuedLookup { requester, lookup_id, arrived_at });
         context.report_fact(Fact::Queue { length: self.queue_length() });
         if self.lookup_queue.len() == 1 {
-            context.set_timer(Timer::LookupProcessed, context.settings().cost);
+            context.set_timer(Timer::LookupDone, context.settings().lookup_time);
         }
     }
 
@@ -159,21 +159,21 @@ impl IndexServer {
                 let (id, age) = (requester, age.rounded());
                 format!("responds to {id}'s lookup {age} after it arrived (the lookup timeout is {timeout})")
             });
-            context.send(requester, Answer { number: lookup_id });
+            context.send(requester, LookupResult { number: lookup_id });
         }
-        if context.settings().shed {
+        if context.settings().load_shedding {
             self.shed_expired_lookups(context);
         }
         context.report_fact(Fact::Queue { length: self.queue_length() });
         if !self.lookup_queue.is_empty() {
-            context.set_timer(Timer::LookupProcessed, context.settings().cost);
+            context.set_timer(Timer::LookupDone, context.settings().lookup_time);
         }
     }
 
     /// Drops queued lookups whose responses would arrive after their timeout.
     fn shed_expired_lookups(&mut self, context: &mut Context<'_>) {
         let (now, timeout) = (context.monotonic_time(), context.settings().timeout);
-        let remaining_time = context.settings().cost + context.settings().latency_max * 2;
+        let remaining_time = context.settings().lookup_time + context.settings().latency_max * 2;
 
         while let Some(&QueuedLookup { requester: id, arrived_at, .. }) = self.lookup_queue.front() {
             if now.since(arrived_at) + remaining_time <= timeout {

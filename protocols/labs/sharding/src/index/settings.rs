@@ -9,28 +9,28 @@ use sim::{ActorId, Span};
 pub struct Settings {
     /// Number of index servers. Each one holds the whole index in memory.
     #[count(3, 1..=6, "nodes")]
-    pub index: u16,
+    pub index_servers: u16,
     /// Number of storage servers, which depend on the index for their membership data.
     #[count(9, 1..=24, "nodes")]
-    pub storage: u16,
+    pub storage_servers: u16,
     /// Number of clients.
     #[count(4, 0..=12, "clients")]
     pub clients: u16,
     /// How long an index server takes to load the index from disk when it starts.
     #[span(1s, 1ms..=600s)]
-    pub load: Span,
+    pub load_time: Span,
     /// How long an index server takes to process one lookup. In a real system this grows with the size of the
     /// membership data.
     #[span(80ms, 1ms..=10s)]
     #[live]
-    pub cost: Span,
+    pub lookup_time: Span,
     /// Maximum number of lookups that can be queued at one index server.
     #[count(6, 1..=1_000, "questions")]
-    pub queue: u16,
+    pub queue_limit: u16,
     /// Makes index servers drop queued lookups whose responses would arrive too late.
     #[switch(off)]
     #[live]
-    pub shed: bool,
+    pub load_shedding: bool,
     /// Makes storage servers query the index for every client request instead of holding a lease, as in S3. An index
     /// outage then affects clients immediately.
     #[switch(off)]
@@ -52,10 +52,10 @@ pub struct Settings {
     pub requests: bool,
     /// Average time that a client waits between a response and its next request.
     #[span(100ms, 1ms..=600s)]
-    pub think: Span,
+    pub think_time: Span,
     /// How long a client keeps retrying before its request fails.
     #[span(500ms, 1ms..=600s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[common(5ms)]
     pub latency_min: Span,
     #[common(15ms)]
@@ -68,14 +68,14 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// The operator console restarts index servers immediately, however many are already down.
-    #[breaks("Restart all index servers at once", Invariant::OneRestartAtATime, "progress")]
-    pub all_at_once: bool,
+    #[breaks("Restart all index servers at once", Invariant::RollingRestart, "progress")]
+    pub restart_all_at_once: bool,
     /// After a timeout, a storage server retries immediately and sends its lookup to every index server.
     #[breaks("Retry without backoff", "progress")]
     pub no_backoff: bool,
     /// A storage server keeps serving until its expiry timer fires, without checking the clock. After a pause, that
     /// timer fires late.
-    #[breaks("Lease expiry relies on a timer", Invariant::ServesOnlyWithValidLease)]
+    #[breaks("Lease expiry relies on a timer", Invariant::ValidLease)]
     pub timer_trusted: bool,
 }
 
@@ -84,11 +84,11 @@ impl Settings {
     pub const CONSOLE_NODE: ActorId = ActorId::node(1);
 
     pub fn index_server_ids(&self) -> impl ExactSizeIterator<Item = ActorId> + use<> {
-        (2..self.index + 2).map(ActorId::node)
+        (2..self.index_servers + 2).map(ActorId::node)
     }
 
     pub fn storage_server_ids(&self) -> impl ExactSizeIterator<Item = ActorId> + use<> {
-        (self.index + 2..self.index + self.storage + 2).map(ActorId::node)
+        (self.index_servers + 2..self.index_servers + self.storage_servers + 2).map(ActorId::node)
     }
 
     /// Whether this node is an index server.
@@ -103,27 +103,28 @@ impl Settings {
     ///
     /// With a lookup per request (`on_path`), the index must answer the lookups of all clients within a client's retry timeout.
     pub fn can_guarantee_progress(&self) -> bool {
-        self.think <= Span::secs(1) && self.progress_relations().iter().all(Relation::holds)
+        self.think_time <= Span::secs(1) && self.progress_relations().iter().all(Relation::holds)
     }
 
     pub(super) fn progress_relations(&self) -> Vec<Relation> {
         if self.on_path {
             // Allow for each client's current lookup and one that it has abandoned.
-            let lookup = self.cost * (u64::from(self.clients) * 2) + self.latency_max * 4;
+            let lookup = self.lookup_time * (u64::from(self.clients) * 2) + self.latency_max * 4;
             let retry = self.client_retry_timeout();
             return vec![
                 Relation::at_least("a client's retry timeout", retry, "the longest lookup", lookup),
-                Relation::at_least("client_deadline", self.give_up, "two retry timeouts", retry * 2),
+                Relation::at_least("client_deadline", self.client_deadline, "two retry timeouts", retry * 2),
             ];
         }
-        let remaining_servers = u64::from(self.index).saturating_sub(1).max(1);
-        let renewals = Span((u64::from(self.storage) * self.cost.0).div_ceil(remaining_servers));
+        let remaining_servers = u64::from(self.index_servers).saturating_sub(1).max(1);
+        let renewals =
+            Span((u64::from(self.storage_servers) * self.lookup_time.0).div_ceil(remaining_servers));
         vec![
             Relation::at_least(
                 "timeout",
                 self.timeout,
                 "lookup_time + 2 × latency_max",
-                self.cost + self.latency_max * 2,
+                self.lookup_time + self.latency_max * 2,
             ),
             Relation::at_least(
                 "a third of the renewal interval",
@@ -137,7 +138,12 @@ impl Settings {
                 "the time to renew every lease",
                 renewals,
             ),
-            Relation::at_least("client_deadline", self.give_up, "6 × latency_max", self.latency_max * 6),
+            Relation::at_least(
+                "client_deadline",
+                self.client_deadline,
+                "6 × latency_max",
+                self.latency_max * 6,
+            ),
         ]
     }
 
@@ -151,8 +157,13 @@ impl Settings {
     /// and drain a full queue, for a storage server to back off and time out twice, and for the client to give up on one request
     /// and send the next.
     pub fn max_recovery_time(&self) -> Span {
-        let queue_delay = self.cost * u64::from(self.queue);
-        self.load + self.backoff * 2 + queue_delay + self.timeout * 2 + self.give_up + self.think * 2
+        let queue_delay = self.lookup_time * u64::from(self.queue_limit);
+        self.load_time
+            + self.backoff * 2
+            + queue_delay
+            + self.timeout * 2
+            + self.client_deadline
+            + self.think_time * 2
     }
 }
 
@@ -175,7 +186,13 @@ mod tests {
             "{}",
             plain.max_recovery_time()
         );
-        for set in [&["storage=24"][..], &["cost=1s"], &["timeout=100ms"], &["backoff=0s"], &["index=1"]] {
+        for set in [
+            &["storage_servers=24"][..],
+            &["lookup_time=1s"],
+            &["timeout=100ms"],
+            &["backoff=0s"],
+            &["index_servers=1"],
+        ] {
             assert!(!settings(set).can_guarantee_progress(), "{set:?}");
         }
         assert!(settings(&["no_backoff=on"]).can_guarantee_progress());

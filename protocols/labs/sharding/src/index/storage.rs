@@ -10,7 +10,7 @@
 //! “Exponential Backoff and Jitter”, AWS Architecture Blog, 2015), servers that lost their leases together come back one by one.
 //! If they retry immediately and at every index server, they form a thundering herd.
 
-use super::Message::{Answer, Ask, Get, Here, OutOfService};
+use super::Message::{Get, Here, Lookup, LookupResult, OutOfService};
 use super::client::random_server;
 use super::{Context, Event, Fact, Settings, Timer};
 use sim::kit::monitor::push_bounded;
@@ -59,8 +59,8 @@ impl StorageServer {
         } else if incarnation == 0 {
             storage.lease_expires_at = Some(context.monotonic_time() + lease);
             let first = Span(context.new_rng().random_range(0..lease.0 / 2));
-            context.set_timer(Timer::RenewLease, first);
-            context.set_timer(Timer::LeaseExpiry, lease);
+            context.set_timer(Timer::Renew, first);
+            context.set_timer(Timer::Expire, lease);
             context.report_fact(Fact::InService);
         } else {
             context.report_fact(Fact::OutOfService);
@@ -89,13 +89,13 @@ impl StorageServer {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Answer { number } } => {
+            Event::Message { from, message: LookupResult { number } } => {
                 self.on_lookup_response(from, number, context)
             }
             Event::Message { from, message: Get { number } } => self.on_get(from, number, context),
-            Event::Timer(Timer::RenewLease) => self.request_lease(context),
+            Event::Timer(Timer::Renew) => self.request_lease(context),
             Event::Timer(Timer::LookupTimeout) => self.on_lookup_timeout(context),
-            Event::Timer(Timer::LeaseExpiry) => {
+            Event::Timer(Timer::Expire) => {
                 self.lease_expires_at = None;
                 context.report_fact(Fact::OutOfService);
                 context.rule("expire", || {
@@ -120,8 +120,8 @@ impl StorageServer {
             });
         }
         for node in context.settings().index_server_ids().filter(|node| broadcast || *node == chosen) {
-            context.report_fact(Fact::Asks { node, number, tries });
-            context.send(node, Ask { number });
+            context.report_fact(Fact::LookupSent { node, number, tries });
+            context.send(node, Lookup { number });
         }
         context.set_timer(Timer::LookupTimeout, context.settings().timeout);
     }
@@ -144,7 +144,7 @@ impl StorageServer {
             let millis = pause.0 / 1_000_000;
             format!("backs off for {millis} ms before retrying (a random delay of up to {limit})")
         });
-        context.set_timer(Timer::RenewLease, pause.max(Span::micros(1)));
+        context.set_timer(Timer::Renew, pause.max(Span::micros(1)));
     }
 
     /// Handles the response of index server `from` to the lookup with ID `number`. With leases, it renews the lease if that
@@ -175,10 +175,10 @@ impl StorageServer {
         self.lease_expires_at = Some(asked + lease);
         (self.pending_lookup_sent_at, self.consecutive_timeouts) = (None, 0);
         context.cancel_timer(Timer::LookupTimeout);
-        context.set_timer(Timer::LeaseExpiry, left);
+        context.set_timer(Timer::Expire, left);
         // Renew after half the lease, with jitter so that servers do not stay in lockstep.
         let jitter = Span(context.new_rng().random_range(0..lease.0 / 8));
-        context.set_timer(Timer::RenewLease, Span(lease.0 / 2) + jitter);
+        context.set_timer(Timer::Renew, Span(lease.0 / 2) + jitter);
     }
 
     /// Handles a client's request. With leases, the server serves it if its lease is valid, and otherwise rejects it. With a
@@ -208,11 +208,11 @@ impl StorageServer {
     fn defer_request_until_lookup(&mut self, client: ActorId, request_id: u64, context: &mut Context<'_>) {
         self.last_lookup_id += 1;
         let node = random_server(context.settings().index_server_ids(), context);
-        context.report_fact(Fact::Asks { node, number: self.last_lookup_id, tries: 0 });
+        context.report_fact(Fact::LookupSent { node, number: self.last_lookup_id, tries: 0 });
         context.rule("serve", || {
             format!("holds {client}'s request until index server {node} responds to a lookup")
         });
-        context.send(node, Ask { number: self.last_lookup_id });
+        context.send(node, Lookup { number: self.last_lookup_id });
         let held = RequestAwaitingLookup { lookup_id: self.last_lookup_id, client, request_id };
         push_bounded(&mut self.requests_awaiting_lookup, held, MAX_REQUESTS_AWAITING_LOOKUP);
     }

@@ -29,7 +29,7 @@ fn fill_console_view(console: &OperatorConsole, view: &mut ActorView) {
         (None, Some(node)) => format!("Waiting to restart {node}"),
         (None, None) => "No restarts planned".to_owned(),
     };
-    view.add_field("restarts", "restarting", restarts.as_deref().unwrap_or("none"), "orders");
+    view.add_field("restarts", "restarting", restarts.as_deref().unwrap_or("none"), "restart-sent");
     view.add_field("waiting", "queued restarts", console.restart_queue().len(), "waits");
 }
 
@@ -41,8 +41,8 @@ fn fill_index_server_view(server: &IndexServer, view: &mut ActorView) {
     }
     view.badge = if server.is_loaded() { format!("{waiting} queued") } else { "loading".to_owned() };
     view.subline = format!("{} queued", pluralize(waiting, "lookup"));
-    view.add_field("serving", "serving", u8::from(server.is_loaded()), "serves");
-    view.add_field("line", "queued lookups", waiting, "queue");
+    view.add_field("serving", "serving", u8::from(server.is_loaded()), "index-loaded");
+    view.add_field("queue_length", "queued lookups", waiting, "queue");
 }
 
 fn fill_storage_server_view(storage: &StorageServer, view: &mut ActorView) {
@@ -54,14 +54,14 @@ fn fill_storage_server_view(storage: &StorageServer, view: &mut ActorView) {
         view.subline = format!("{} timed out", pluralize(tries.into(), "lookup"));
     }
     view.add_field("in_service", "in service", u8::from(storage.is_in_service()), "leased");
-    view.add_field("tries", "consecutive timeouts", tries, "asks");
+    view.add_field("timeouts", "consecutive timeouts", tries, "lookup-sent");
 }
 
 fn fill_client_view(client: &Client<StatelessClient>, view: &mut ActorView) {
     view.set_heading(Role::CLIENT, "Client");
     view.subline = "No request in progress".to_owned();
     let Some(open) = client.outstanding_request() else { return };
-    view.add_field("waits", "waiting for", open.node, "asked");
+    view.add_field("waiting-for", "waiting for", open.node, "request-sent");
     view.subline = format!("Waiting for {}", open.node);
     view.waiting = Some(("get".to_owned(), format!("waiting for {}", open.node)));
 }
@@ -81,7 +81,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<Stat
 /// The number of queued lookups that an index server can answer within the lookup timeout.
 pub(super) fn max_lookups_within_timeout(settings: &Settings) -> f64 {
     let time = settings.timeout.seconds() - (settings.latency_min + settings.latency_max).seconds();
-    (time / settings.cost.seconds()).max(0.0)
+    (time / settings.lookup_time.seconds()).max(0.0)
 }
 
 fn lookup_queue_bar_chart(cluster: &Cluster<'_, MetadataOutageLab>) -> BarChart {
@@ -97,7 +97,7 @@ fn lookup_queue_bar_chart(cluster: &Cluster<'_, MetadataOutageLab>) -> BarChart 
         let (in_time, too_late) = (waiting.min(useful), (waiting - useful).max(0.0));
         let parts = [(in_time, Emphasis::Leader), (too_late, Emphasis::InTransition)];
         let bar = Bar::stacked(Some(id), &id.to_string(), parts, &detail);
-        Bar { limit: Some(cluster.settings.queue.into()), ..bar }
+        Bar { limit: Some(cluster.settings.queue_limit.into()), ..bar }
     };
     let bars = cluster.settings.index_server_ids().map(bar).collect();
     BarChart { unit: "lookups", bars, line: Some((useful, "timeout")) }
@@ -127,10 +127,10 @@ fn servers_in_service_gauges(cluster: &Cluster<'_, MetadataOutageLab>) -> Vec<Ga
     let gauge = |name: &str, value: f64, expected: u16| {
         Gauge::new(name, value, "servers", &format!("{value} of {expected}")).with_expected(expected.into())
     };
-    let mut gauges = vec![gauge("index servers in service", index_up, cluster.settings.index)];
+    let mut gauges = vec![gauge("index servers in service", index_up, cluster.settings.index_servers)];
     // With a lookup per request, a storage server has no service state of its own.
     if !cluster.settings.on_path {
-        gauges.push(gauge("storage servers in service", stores_up, cluster.settings.storage));
+        gauges.push(gauge("storage servers in service", stores_up, cluster.settings.storage_servers));
     }
     gauges
 }

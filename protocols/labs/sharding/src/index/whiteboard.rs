@@ -32,7 +32,7 @@ fn lookup_load_panel(
     (from, to): (Time, Time),
     violated: &str,
 ) -> Panel {
-    let capacity = f64::from(settings.index) / settings.cost.seconds();
+    let capacity = f64::from(settings.index_servers) / settings.lookup_time.seconds();
     let (mut sent, mut useful, mut latest) = (Vec::new(), Vec::new(), (0, 0));
     let second = Span::secs(1).0;
     let is_useful = |fact: &&Fact| {
@@ -41,7 +41,7 @@ fn lookup_load_panel(
     for end in from.0 / second + 1..=to.min(past.now()).0 / second {
         let facts =
             past.facts::<Fact>((Time((end - 1) * second + 1), Time(end * second))).map(|(.., fact)| fact);
-        let asked = facts.clone().filter(|fact| matches!(fact, Fact::Asks { .. }));
+        let asked = facts.clone().filter(|fact| matches!(fact, Fact::LookupSent { .. }));
         let counts = (asked.count() as u32, facts.filter(is_useful).count() as u32);
         sent.push((end as f64, counts.0.into()));
         useful.push((end as f64, counts.1.into()));
@@ -103,7 +103,7 @@ fn leases_panel(settings: &Settings, past: &TraceSoFar<'_>, (from, to): (Time, T
 
     let mut chart = Chart::over_time("servers");
     chart.x_axis.range = Some((from.seconds(), to.seconds()));
-    chart.y_axis.range = Some((0.0, f64::from(settings.storage) * 1.1));
+    chart.y_axis.range = Some((0.0, f64::from(settings.storage_servers) * 1.1));
     chart.add_curve(DiagramItem::new("holding a lease", HEALTHY_STYLE), SeriesStyle::Staircase, points);
     Panel::new("Storage servers in service", Diagram::Chart(chart)).with_id("leases")
 }
@@ -117,7 +117,7 @@ fn servers_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
         capacity: Some(1.0),
         value_label: DiagramItem::new(value, Plain),
     };
-    let limit = f64::from(settings.queue);
+    let limit = f64::from(settings.queue_limit);
     let in_time = super::view::max_lookups_within_timeout(settings).floor();
     let mut meters = Vec::new();
     for id in settings.index_server_ids() {
@@ -129,7 +129,7 @@ fn servers_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
                     .tooltip("These lookups will time out before they are answered.");
                 let early = (queued.min(in_time) / limit, DiagramItem::new("in time", LOAD_SERIES_STYLE));
                 let segments = vec![early, ((queued - in_time).max(0.0) / limit, late)];
-                meter(heading, segments, &format!("{} of {}", server.queue_length(), settings.queue))
+                meter(heading, segments, &format!("{} of {}", server.queue_length(), settings.queue_limit))
             }
             Some(_) => meter(heading, vec![(1.0, DiagramItem::new("reloading", Down))], ""),
             None => meter(heading, vec![(1.0, DiagramItem::new("down", Down))], ""),
@@ -142,11 +142,15 @@ fn servers_panel(cluster: &Cluster<'_, MetadataOutageLab>) -> Panel {
     }
     let healthy = if settings.on_path { "running" } else { "serving" };
     let states = [(healthy, HEALTHY_STYLE), ("no lease", InTransition), ("down", Down)];
-    let share = |count: u16| f64::from(count) / f64::from(settings.storage);
+    let share = |count: u16| f64::from(count) / f64::from(settings.storage_servers);
     let segments =
         counts.map(share).into_iter().zip(states.map(|(text, style)| DiagramItem::new(text, style)));
     let heading = DiagramItem::new("storage servers", Plain);
-    meters.push(meter(heading, segments.collect(), &format!("{} of {}", counts[0], settings.storage)));
+    meters.push(meter(
+        heading,
+        segments.collect(),
+        &format!("{} of {}", counts[0], settings.storage_servers),
+    ));
     let dependency = match settings.on_path {
         true => "A storage server needs a lookup at an index server for every client request.",
         false => "Each storage server renews its lease with a lookup.",
@@ -164,7 +168,7 @@ fn outages_panel(settings: &Settings, past: &TraceSoFar<'_>, period: (Time, Time
         let mut lane = past.lane_with_downtime(&format!("index server {id}"), id, period);
         for (from, to, _) in past.actor_states(id, period).into_iter().filter(|it| it.2 == loading) {
             let is_at_focus = from <= focus + Span::millis(50) && focus <= to;
-            let overlaps = violated == Invariant::OneRestartAtATime.name() && is_at_focus;
+            let overlaps = violated == Invariant::RollingRestart.name() && is_at_focus;
             restarting.extend(overlaps.then_some(id));
             let style = if overlaps { Violation } else { InTransition };
             lane.add_bar(from, to, DiagramItem::new("restarting", style).with_words("reload"));
@@ -179,7 +183,7 @@ fn outages_panel(settings: &Settings, past: &TraceSoFar<'_>, period: (Time, Time
         let servers = join_as_prose_list(&restarting);
         note = Some(format!("The operator console restarted {servers} together, instead of one at a time."));
     }
-    let served_late = violated == Invariant::ServesOnlyWithValidLease.name();
+    let served_late = violated == Invariant::ValidLease.name();
     let mut at_focus = past.facts::<Fact>((focus, focus)).filter(|_| served_late);
     let offender = at_focus.find_map(|(_, id, fact)| matches!(fact, Fact::Served { .. }).then_some(id));
     if let Some(id) = offender.or(settings.storage_server_ids().next()).filter(|_| !settings.on_path) {
@@ -211,7 +215,7 @@ fn lease_lane(settings: &Settings, past: &TraceSoFar<'_>, id: ActorId, period: (
     let facts = past.facts::<Fact>((earliest, middle)).chain(past.facts((middle, period.1)));
     for (at, _, fact) in facts.filter(|(_, actor, _)| *actor == id) {
         match (fact, leases.last_mut()) {
-            (Fact::Asks { .. }, _) => sent = at,
+            (Fact::LookupSent { .. }, _) => sent = at,
             (Fact::InService, _) => leases.push((at, at + settings.lease)),
             (Fact::OutOfService, Some((_, expiry))) => *expiry = at.min(*expiry),
             (Fact::Leased { .. }, Some((_, expiry))) if at <= *expiry => *expiry = sent + settings.lease,
@@ -239,8 +243,8 @@ fn client_lane(past: &TraceSoFar<'_>, (from, to): (Time, Time), highlight_failur
     for slot in from.0 / step..=to.min(past.now()).0 / step {
         let (start, end) = (Time(slot * step), Time((slot + 1) * step).min(past.now()));
         let facts = past.facts::<Fact>((start, end)).map(|(.., fact)| fact);
-        let served = facts.clone().filter(|fact| matches!(fact, Fact::Answered { .. })).count();
-        let failed = facts.filter(|fact| matches!(fact, Fact::ClientGaveUp)).count();
+        let served = facts.clone().filter(|fact| matches!(fact, Fact::ResponseReceived { .. })).count();
+        let failed = facts.filter(|fact| matches!(fact, Fact::Failed)).count();
         let is_waiting = |request: &sim::trace::timeline_data::OperationRecord| {
             request.invoked <= start && request.completed.is_none_or(|at| at > end)
         };

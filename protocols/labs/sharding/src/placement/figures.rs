@@ -49,7 +49,7 @@ sim::figures! {
         x: Axis::categories("scheme", &SCHEME_NAMES),
         y: Axis::linear("keys", "%"),
         published: &[bars!("moved" => 50.0, 90.91, 9.09, 9.09, 9.09, 9.09)],
-        ours: FigureReproductionMethod::Computed { names: &["moved", "moved needlessly"], parts: 7, part: measure_keys_moved_on_join },
+        ours: FigureReproductionMethod::Computed { names: &["moved", "moved unnecessarily"], parts: 7, part: measure_keys_moved_on_join },
         tolerance: "within 1 percentage point for the ring, whose virtual nodes are placed at random, and \
              within 0.5 for the other schemes",
     }
@@ -63,8 +63,8 @@ sim::figures! {
         provenance: Published,
         x: Axis::categories("scheme", &["maglev", "rendezvous"]),
         y: Axis::linear("load above the average", "%"),
-        published: &[ReferenceCurve { name: "fullest", points: &[(1.0, 49.5)] }],
-        ours: FigureReproductionMethod::Computed { names: &["fullest"], parts: 2, part: measure_peak_load_over_mean },
+        published: &[ReferenceCurve { name: "busiest node", points: &[(1.0, 49.5)] }],
+        ours: FigureReproductionMethod::Computed { names: &["busiest node"], parts: 2, part: measure_peak_load_over_mean },
         tolerance: "rendezvous between 36 % and 51 %; Maglev, for which the paper gives no number, between 0.5 % and 1 %",
     }
 
@@ -77,7 +77,7 @@ sim::figures! {
         x: Axis::linear("failed nodes", "%"),
         y: Axis::linear("slots that change", "%"),
         published: &[],
-        ours: FigureReproductionMethod::Computed { names: &["65,537 slots", "what must change"], parts: 7, part: measure_maglev_slot_changes },
+        ours: FigureReproductionMethod::Computed { names: &["65,537 slots", "theoretical minimum"], parts: 7, part: measure_maglev_slot_changes },
         tolerance: "",
     }
 

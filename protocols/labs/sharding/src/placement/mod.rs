@@ -30,23 +30,15 @@ pub enum PlacementScheme {
     Rendezvous,
     Jump,
     Maglev,
-    #[named("bounded")]
-    BoundedLoads,
+    Bounded,
     /// The hash modulo the number of nodes.
     Modulo,
 }
 
 impl PlacementScheme {
     /// All schemes in display order, simplest first.
-    pub const DISPLAY_ORDER: [PlacementScheme; 7] = [
-        Self::Range,
-        Self::Modulo,
-        Self::Ring,
-        Self::Rendezvous,
-        Self::Jump,
-        Self::Maglev,
-        Self::BoundedLoads,
-    ];
+    pub const DISPLAY_ORDER: [PlacementScheme; 7] =
+        [Self::Range, Self::Modulo, Self::Ring, Self::Rendezvous, Self::Jump, Self::Maglev, Self::Bounded];
 
     pub const fn name(self) -> &'static str {
         Self::WORDS[self as usize]
@@ -107,7 +99,7 @@ pub fn assign_shards(
             let table = maglev::build_lookup_table(nodes, tuning.slots);
             keys.map(|key| table[(key % u64::from(tuning.slots)) as usize]).collect()
         }
-        BoundedLoads => {
+        Bounded => {
             let ring = HashRing::new(nodes.iter().copied(), tuning.points);
             let positions: Vec<u64> = keys.collect();
             let capacity = bounded::bin_capacity(shard_count, count as u32, tuning.percent);

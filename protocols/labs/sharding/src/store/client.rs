@@ -52,7 +52,7 @@ impl Requests for ClientState {
     type Protocol = ShardingLab;
     type Request = ClientRequest;
 
-    sim::default_pacing!(Timer, Settings, |settings| settings.load != KeyDistribution::NoRequests);
+    sim::default_pacing!(Timer, Settings, |settings| settings.load != KeyDistribution::Off);
 
     fn read(verb: &str, arguments: &[Arc<str>]) -> Result<ClientRequest, String> {
         let (arguments, node) = strip_target_node_argument(arguments)?;
@@ -104,8 +104,11 @@ impl Requests for ClientState {
         let ClientRequest { ask, node } = pending.request.clone();
         let shard = self.cached_shard_map.shard_at_position(context.settings().key_position(ask.key))?;
         let (text, node) = (ask.to_string().into(), node.unwrap_or(shard.owner));
-        let fact =
-            if self.has_sent_request { Fact::Retried { text, node } } else { Fact::Asked { text, node } };
+        let fact = if self.has_sent_request {
+            Fact::Retried { text, node }
+        } else {
+            Fact::RequestSent { text, node }
+        };
         context.report_fact(fact);
         (pending.node, self.has_sent_request, self.got_wrong_server_response) = (node, true, false);
         let (number, &Shard { id, owner, epoch, .. }) = (pending.number, shard);
@@ -130,19 +133,19 @@ impl Requests for ClientState {
                 let Some(pending) = client.outstanding_request_for_response(number, context) else { return };
                 let text = pending.request.ask.to_string().into();
                 context.describe_response(pending.id, format_args!("{from} does not own the shard"));
-                context.report_fact(Fact::Astray { text, node: from });
+                context.report_fact(Fact::Misrouted { text, node: from });
                 client.memory.got_wrong_server_response = true;
                 context.rule("refresh", || {
                     format!("fetches the shard map, because {from} said that it is the wrong server")
                 });
                 context.send(Settings::METADATA_SERVICE, Message::Fetch);
-                let retry_delay = context.settings().latency_max * 2 + context.settings().drive;
-                context.set_timer(Timer::ClientRetry, retry_delay.min(context.settings().timeout));
+                let retry_delay = context.settings().latency_max * 2 + context.settings().resend_interval;
+                context.set_timer(Timer::Retry, retry_delay.min(context.settings().timeout));
             }
             Message::Reply { number, answer } => {
                 let Some(pending) = client.take_request_for_response(number, context) else { return };
                 let (text, answer_label) = (pending.request.ask.to_string().into(), answer.label());
-                context.report_fact(Fact::Answered { text, answer: answer_label.into(), node: from });
+                context.report_fact(Fact::ResponseReceived { text, answer: answer_label.into(), node: from });
                 let output = if let ServerResponse::Found(it) = answer { Some(it.to_value()) } else { None };
                 client.complete_request(pending.id, OperationOutcome::Ok, output, from, context);
             }
@@ -174,9 +177,9 @@ impl Settings {
     fn pick_random_key(&self, draw: &mut KeyedRng) -> Option<u16> {
         let keys = u64::from(self.keys.max(1));
         let key = match self.load {
-            KeyDistribution::NoRequests => return None,
-            KeyDistribution::SingleHotKey if draw.random_ratio(1, 2) => keys / 2,
-            KeyDistribution::Uniform | KeyDistribution::SingleHotKey => draw.random_range(0..keys),
+            KeyDistribution::Off => return None,
+            KeyDistribution::HotKey if draw.random_ratio(1, 2) => keys / 2,
+            KeyDistribution::Uniform | KeyDistribution::HotKey => draw.random_range(0..keys),
             KeyDistribution::Zipf => {
                 let weight = |key: u64| 1_000_000_000 / (key + 1);
                 let mut left = draw.random_range(0..(0..keys).map(weight).sum::<u64>());
@@ -252,8 +255,8 @@ mod tests {
             let expected = first * share;
             assert!((f64::from(zipf[key]) / expected - 1.0).abs() < 0.15, "k{key}: {}", zipf[key]);
         }
-        assert!(key_counts("load=even").iter().all(|count| (300..550).contains(count)));
-        let celebrity = key_counts("load=celebrity");
+        assert!(key_counts("load=uniform").iter().all(|count| (300..550).contains(count)));
+        let celebrity = key_counts("load=hot-key");
         assert!((9_700..10_800).contains(&celebrity[24]), "{}", celebrity[24]);
         assert_eq!(key_counts("load=off").iter().sum::<u32>(), 0);
     }

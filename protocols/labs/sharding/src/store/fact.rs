@@ -1,7 +1,6 @@
 //! The facts that this lab's actors report to monitors, timeline bands, measures and lesson conditions.
 
 use super::ShardId;
-use super::names::DISPLAY_NAMES;
 use sim::prelude::*;
 
 /// A shard's ID with its display name, which is its range, such as `k0–k3`.
@@ -14,7 +13,7 @@ pub struct ShardIdWithRange {
 }
 
 pub(super) const fn metadata_service_role(epoch: u64) -> Role {
-    Role { rank: RoleCategory::Leader, label: "map", version: epoch }
+    Role { rank: RoleCategory::Leader, label: "metadata", version: epoch }
 }
 
 pub(super) const fn server_role(epoch: u64) -> Role {
@@ -58,7 +57,7 @@ pub enum Fact {
     #[matters]
     Left { node: ActorId, moves: u64, needless: u64 },
     /// The metadata service rejected a user command.
-    #[says("metadata service {me} rejects the command because {}", DISPLAY_NAMES.reword(reason))]
+    #[says("metadata service {me} rejects the command because {}", reason)]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("metadata service {me} starts moving shard {shard} to server {to} in epoch {epoch}")]
@@ -94,10 +93,10 @@ pub enum Fact {
     #[values(shards, epoch)]
     #[role(server_role(*epoch))]
     #[minor]
-    Serves { shards: u64, epoch: u64, handing: bool },
+    ServerStarted { shards: u64, epoch: u64, handing: bool },
     #[says("server {me} takes over shard {shard} ({}) from server {from} in epoch {epoch}", pluralize(*values, "value"))]
     #[role(server_role(*epoch))]
-    Took { shard: ShardIdWithRange, from: ActorId, epoch: u64, values: u64 },
+    TookOver { shard: ShardIdWithRange, from: ActorId, epoch: u64, values: u64 },
     #[says("server {me} stops serving shard {shard} and hands it off to server {to} in epoch {epoch}")]
     #[matters]
     HandsOver { shard: ShardIdWithRange, to: ActorId, epoch: u64 },
@@ -106,7 +105,7 @@ pub enum Fact {
     Dropped { shard: ShardIdWithRange },
     #[says("server {me} splits a shard into {lower} and {upper}")]
     #[matters]
-    Cut { lower: ShardIdWithRange, upper: ShardIdWithRange },
+    ShardSplit { lower: ShardIdWithRange, upper: ShardIdWithRange },
     /// A server received a late or duplicate transfer of `shard` for `epoch`. `mine` is the epoch that it already has for that
     /// shard, which is at least as high.
     #[says(
@@ -124,12 +123,12 @@ pub enum Fact {
     /// k1`.
     #[says("server {me} rejects the request “{}” from client {client} because {}", add_verb_to_write_label(text), describe_wrong_server_rejection(*asked, *mine))]
     #[matters]
-    NotHere { client: ActorId, text: Arc<str>, asked: u64, mine: u64 },
+    WrongServer { client: ActorId, text: Arc<str>, asked: u64, mine: u64 },
     /// A server's load changed: `rate` is the requests per second that it received in its last load reporting interval.
     #[says("server {me} receives {} per second", pluralize(*rate, "request"))]
     Load { rate: u64 },
     #[says("client {me} sends the request “{}” to server {node}", add_verb_to_write_label(text))]
-    Asked { text: Arc<str>, node: ActorId },
+    RequestSent { text: Arc<str>, node: ActorId },
     #[says("client {me} retries the request “{}” at server {node}", add_verb_to_write_label(text))]
     #[matters]
     Retried { text: Arc<str>, node: ActorId },
@@ -138,7 +137,7 @@ pub enum Fact {
         add_verb_to_write_label(text)
     )]
     #[matters]
-    Astray { text: Arc<str>, node: ActorId },
+    Misrouted { text: Arc<str>, node: ActorId },
     #[says("client {me} updates its shard map to epoch {epoch}")]
     Learned { epoch: u64 },
     #[says(
@@ -147,7 +146,7 @@ pub enum Fact {
         add_verb_to_write_label(text)
     )]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
+    ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says(
         "client {me} gives up on the request “{}” without learning its outcome",
         add_verb_to_write_label(text)
@@ -167,7 +166,7 @@ pub(super) fn describe_wrong_server_rejection(client_epoch: u64, server_epoch: u
 }
 
 /// Formats a request's label for display, by adding `put` if it is a write: `k1=tea` becomes `put k1=tea`, and `get k1` is
-/// unchanged. The stored label cannot include the verb, because that would change the hash of the run's trace.
+/// unchanged.
 fn add_verb_to_write_label(text: &str) -> String {
     if text.contains('=') { format!("put {text}") } else { text.to_owned() }
 }

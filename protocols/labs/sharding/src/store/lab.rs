@@ -57,9 +57,10 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
 
 /// The fault classes that the lab tolerates and that chaos mode injects.
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
-    ToleratedFaults::standard()
-        .with_max_drift_ppb(100_000_000)
-        .with(&[FaultClass::Verb("join {node}"), FaultClass::Verb("leave {node}")])
+    ToleratedFaults::standard().with_max_drift_ppb(100_000_000).with(&[
+        FaultClass::Verb { text: "join {node}", stream: 0x271f_0067_52a3_9c24 },
+        FaultClass::Verb { text: "leave {node}", stream: 0xf352_e7eb_edee_b2e0 },
+    ])
 }
 
 /// The guarantees that the lab claims under these settings.
@@ -69,10 +70,10 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let faults = &fault_model(settings);
-    let mut invariants = vec![SingleOwnerPerKey, ServesOnlyOwnedShards, MapCoversAllKeys];
-    invariants.extend(settings.placement.minimizes_moves_on_join().then_some(JoinMovesOnlyNecessaryShards));
-    invariants.extend(settings.placement.minimizes_moves_on_leave().then_some(LeaveMovesOnlyNecessaryShards));
-    invariants.extend(settings.can_guarantee_hot_range_splits().then_some(HotRangeEventuallySplit));
+    let mut invariants = vec![SingleOwner, OnlyOwnerServes, CompleteMap];
+    invariants.extend(settings.placement.minimizes_moves_on_join().then_some(MinimalMovementJoin));
+    invariants.extend(settings.placement.minimizes_moves_on_leave().then_some(MinimalMovementLeave));
+    invariants.extend(settings.can_guarantee_hot_range_splits().then_some(HotRangeSplit));
     let names =
         ["linearizable", "no-lost-write"].into_iter().chain(invariants.into_iter().map(Invariant::name));
     let mut claims: Vec<_> = names.map(|name| GuaranteeClaim::always(name, faults)).collect();
@@ -86,7 +87,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
     if guarantee == "progress" {
         [&settings.timing_relations()[..], &settings.progress_relations()[..]].concat()
-    } else if guarantee == Invariant::HotRangeEventuallySplit.name() && settings.is_range_partitioned() {
+    } else if guarantee == Invariant::HotRangeSplit.name() && settings.is_range_partitioned() {
         [&settings.timing_relations()[..], &settings.split_relations()[..]].concat()
     } else {
         Vec::new()
@@ -119,9 +120,8 @@ mod tests {
 
     #[test]
     fn claims_follow_from_the_settings() {
-        let split = Invariant::HotRangeEventuallySplit.name();
-        let quiet =
-            [Invariant::JoinMovesOnlyNecessaryShards.name(), Invariant::LeaveMovesOnlyNecessaryShards.name()];
+        let split = Invariant::HotRangeSplit.name();
+        let quiet = [Invariant::MinimalMovementJoin.name(), Invariant::MinimalMovementLeave.name()];
         assert!(quiet.iter().all(|name| claimed(&[]).contains(name)));
         assert!(claimed(&[]).contains(&split) && !claimed(&["placement=ring"]).contains(&split));
         let jump = claimed(&["placement=jump"]);

@@ -11,7 +11,7 @@ sim::measures! {
     let served = requests_per_server(trace);
 
     /// Successful operations per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// Share of finished operations that succeeded.
     availability in "%" = answers.success_percent();
     /// Median latency of successful operations.
@@ -21,7 +21,7 @@ sim::measures! {
     /// Number of shard moves that completed.
     moves = count_facts!(trace, Fact::Moved { .. });
     /// Number of planned shard moves between two servers that neither joined nor left.
-    needless =
+    unnecessary_moves =
         sample_facts!(
         trace,
         Fact::Joined { needless, .. } | Fact::Left { needless, .. } => *needless as f64
@@ -29,7 +29,7 @@ sim::measures! {
     /// Number of range splits.
     splits = count_facts!(trace, Fact::Split { .. });
     /// Requests rejected with “wrong server”, per 100 successful operations.
-    astray in "%" = percent(count_facts!(trace, Fact::Astray { .. }), answers.success_count());
+    misrouted in "%" = percent(count_facts!(trace, Fact::Misrouted { .. }), answers.success_count());
     /// Share of all served requests that the busiest server handled.
     hottest in "%" = percent(served.max_or_zero(), served.sum());
     /// Messages sent per successful operation.

@@ -51,7 +51,7 @@ pub enum ShardCommand {
 impl ShardCommand {
     fn kind_name(&self) -> &'static str {
         match self {
-            ShardCommand::HandOver { .. } => "hand-over",
+            ShardCommand::HandOver { .. } => "handoff",
             ShardCommand::Split { .. } => "split",
         }
     }

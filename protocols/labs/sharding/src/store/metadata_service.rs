@@ -56,8 +56,8 @@ impl MetadataService {
         context.settle_goals(|change: &MapChange| {
             change.outcome(&keeper.shard_map, "the metadata service lost the change in a crash")
         });
-        context.set_timer(Timer::AdvanceReconfigurations, context.settings().drive);
-        context.set_timer(Timer::LoadWindowEnd, context.settings().window);
+        context.set_timer(Timer::Resend, context.settings().resend_interval);
+        context.set_timer(Timer::Window, context.settings().load_window);
         keeper
     }
 
@@ -79,15 +79,15 @@ impl MetadataService {
                 Message::Report { counts } => _ = self.latest_load_report_by_server.insert(from, counts),
                 _ => {}
             },
-            Event::Timer(Timer::AdvanceReconfigurations) => {
+            Event::Timer(Timer::Resend) => {
                 self.advance_reconfigurations(context);
                 self.broadcast_map(context);
-                context.set_timer(Timer::AdvanceReconfigurations, context.settings().drive);
+                context.set_timer(Timer::Resend, context.settings().resend_interval);
             }
-            Event::Timer(Timer::LoadWindowEnd) => {
+            Event::Timer(Timer::Window) => {
                 self.aggregate_load_reports();
                 self.split_hottest_range(context);
-                context.set_timer(Timer::LoadWindowEnd, context.settings().window);
+                context.set_timer(Timer::Window, context.settings().load_window);
             }
             Event::Synced(sync) => {
                 self.unsynced_writes.on_synced(sync);
@@ -166,7 +166,7 @@ impl MetadataService {
     /// moving or splitting its command, which retries any that were lost.
     fn advance_reconfigurations(&mut self, context: &mut Context<'_>) {
         let mut map = ShardMap::clone(&self.shard_map);
-        if map.begin_moves(usize::from(context.settings().moves)) > 0 {
+        if map.begin_moves(usize::from(context.settings().max_moves)) > 0 {
             for shard @ Shard { id, owner, task, .. } in &map.shards {
                 if let Reconfiguration::Moving { to, epoch } = *task
                     && epoch == map.epoch
@@ -220,9 +220,9 @@ impl MetadataService {
         let mut map = ShardMap::clone(&self.shard_map);
         let index = map.members.iter().position(|member| *member == node);
         let problem = match (index, is_join) {
-            _ if !context.settings().is_server(node) => "is no server",
-            (Some(_), true) => "is a member already",
-            (None, false) => "is no member",
+            _ if !context.settings().is_server(node) => "is not a storage server",
+            (Some(_), true) => "is already a member",
+            (None, false) => "is not a member",
             (Some(_), false) if map.members.len() == 1 => "is the last member",
             _ => "",
         };
@@ -267,7 +267,7 @@ impl MetadataService {
     fn on_token_command(&mut self, token: Token, context: &mut Context<'_>) {
         let settings = context.settings();
         let Token { server, number, .. } = token;
-        if !settings.can_move_tokens() || !settings.is_server(server) || number > settings.points {
+        if !settings.can_move_tokens() || !settings.is_server(server) || number > settings.virtual_nodes {
             let reason = format!("{server} has no token {number} on a consistent-hashing ring").into();
             return context.report_fact(Fact::Declined { reason });
         }
@@ -307,7 +307,7 @@ impl MetadataService {
         self.requests_by_key_position.range(low_position..high_position).map(|(_, count)| count).sum()
     }
 
-    /// Splits the busiest shard among those with more than one key, if its share of all requests exceeds the `hot` setting.
+    /// Splits the busiest shard among those with more than one key, if its share of all requests exceeds the `split_threshold` setting.
     fn split_hottest_range(&mut self, context: &mut Context<'_>) {
         let total: u32 = self.requests_by_key_position.values().sum();
         if total < MIN_REQUESTS_FOR_HOT_RANGE {
@@ -316,7 +316,7 @@ impl MetadataService {
         let wide = self.shard_map.shards.iter().filter(|shard| shard.high - shard.low > 1);
         let Some(&hottest) = wide.max_by_key(|it| (self.shard_load(it), it.low)) else { return };
         let share = self.shard_load(&hottest) * 100 / total;
-        let threshold = context.settings().hot;
+        let threshold = context.settings().split_threshold;
         if share <= threshold {
             context.rule("hot", || format!("splits no range, because the hottest one that can be split receives {share} % of all requests (the threshold is {threshold} %)"));
             return;
@@ -357,7 +357,7 @@ impl MetadataService {
         let shard = self.shard_map.shard_at_position(key).map(|shard| shard.id);
         let can_split = context.settings().is_range_partitioned() && self.shard_map.shards.len() < MAX_SHARDS;
         if !(can_split && shard.is_some_and(|shard| self.try_begin_split(shard, key, context))) {
-            let reason = format!("no range can be split before k{key} now").into();
+            let reason = format!("no range can be split at key k{key} right now").into();
             return context.report_fact(Fact::Declined { reason });
         }
         context

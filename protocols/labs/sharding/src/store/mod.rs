@@ -78,18 +78,13 @@ pub enum Actor {
 pub enum Timer {
     /// The metadata service starts planned shard moves, and resends the commands for moves and splits that servers have not
     /// confirmed.
-    #[named("drive")]
-    AdvanceReconfigurations,
+    Resend,
     /// A load reporting interval ends: a server sends its request counts, and the metadata service sums the counts and looks for
     /// a hot shard.
-    #[named("window")]
-    LoadWindowEnd,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Window,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(
@@ -98,7 +93,7 @@ pub enum Timer {
     nodes = 1 + settings.servers,
     spares = settings.spares,
     figures = crate::placement::figures,
-    roles = ["map", "hottest"],
+    roles = ["metadata", "hottest"],
     no_load_settings = ["load=off"],
     parse_verb = lab::validate_command_arguments
 )]
@@ -124,7 +119,7 @@ impl Protocol for ShardingLab {
 
     /// Resolves the role `map` to the metadata service, and `hottest` to the busiest server.
     fn who(role: &str, cluster: &Cluster<'_, Self>) -> Option<ActorId> {
-        if role == "map" {
+        if role == "metadata" {
             return Some(Settings::METADATA_SERVICE);
         }
         let servers = cluster.running(Actor::server);

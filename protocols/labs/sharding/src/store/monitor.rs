@@ -47,7 +47,7 @@ pub struct Monitor {
 
 impl sim::Monitor<ShardingLab> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let split_limits = || (settings.max_split_delay(), settings.window * 2);
+        let split_limits = || (settings.max_split_delay(), settings.load_window * 2);
         Self {
             key_position_count: settings.key_position_count(),
             is_range_partitioned: settings.is_range_partitioned(),
@@ -66,17 +66,17 @@ impl sim::Monitor<ShardingLab> for Monitor {
         state: Option<&Actor>,
         report: &mut MonitorReport,
     ) {
-        use Fact::{Cut, Dropped, HandsOver, Took};
+        use Fact::{Dropped, HandsOver, ShardSplit, TookOver};
         Invariant::report_coverage(fact, report);
         match state {
             Some(Actor::Keeper(keeper)) => self.on_metadata_fact(at, fact, keeper.shard_map(), report),
             Some(Actor::Server(server)) => {
                 self.on_server_fact(actor, server, fact, report);
-                if matches!(fact, Took { .. } | HandsOver { .. } | Dropped { .. } | Cut { .. }) {
+                if matches!(fact, TookOver { .. } | HandsOver { .. } | Dropped { .. } | ShardSplit { .. }) {
                     self.update_ownership(actor, server, report);
                 }
             }
-            _ if matches!(fact, Fact::GaveUp { .. }) => report.goal_reached(SometimesClientGivesUp),
+            _ if matches!(fact, Fact::GaveUp { .. }) => report.goal_reached(ClientGivesUp),
             _ => {}
         }
     }
@@ -89,7 +89,7 @@ impl sim::Monitor<ShardingLab> for Monitor {
                 self.hot_range = None;
                 let moving = |shard: &Shard| matches!(shard.task, Reconfiguration::Moving { .. });
                 let has_moves = keeper.shard_map().shards.iter().any(moving);
-                report.goal_reached_if(has_moves, SometimesShardMoveCrashRecovery);
+                report.goal_reached_if(has_moves, PlanRecovery);
             }
             _ => {}
         }
@@ -139,7 +139,7 @@ impl Monitor {
             if let Some(position) = both {
                 let described = self.describe_key_position(position);
                 let sentence = format!("servers {actor} and {other} both own {described}");
-                report.violation(SingleOwnerPerKey, sentence);
+                report.violation(SingleOwner, sentence);
                 report.concerns(&(actor, other, stored_shards_at(server, position)));
             }
         }
@@ -149,7 +149,7 @@ impl Monitor {
     fn on_server_fact(&mut self, actor: ActorId, server: &Server, fact: &Fact, report: &mut MonitorReport) {
         match fact {
             Fact::Serving { client, text, position, again } => {
-                report.goal_reached_if(*again, SometimesWriteDeduplication);
+                report.goal_reached_if(*again, RetryRecognised);
                 let mut owned = self.owned_ranges_by_server.get(&actor).into_iter().flatten();
                 let owns = owned.any(|(low, high)| (low..high).contains(&position));
                 if !owns {
@@ -157,13 +157,11 @@ impl Monitor {
                         "server {actor} served the request “{text}” from client {client}, although it \
                          does not own that key"
                     );
-                    report.violation(ServesOnlyOwnedShards, sentence);
+                    report.violation(OnlyOwnerServes, sentence);
                     report.concerns(&(actor, client, text, stored_shards_at(server, *position)));
                 }
             }
-            Fact::NotHere { asked, mine, .. } if asked < mine => {
-                report.goal_reached(SometimesStaleMapRejection)
-            }
+            Fact::WrongServer { asked, mine, .. } if asked < mine => report.goal_reached(StaleMap),
             _ => {}
         }
     }
@@ -171,18 +169,18 @@ impl Monitor {
     fn on_metadata_fact(&mut self, at: Time, fact: &Fact, map: &ShardMap, report: &mut MonitorReport) {
         match fact {
             Fact::Joined { node, .. } => {
-                report.goal_reached(SometimesServerJoin);
+                report.goal_reached(ServerJoins);
                 let needless = self.count_planned_owner_changes(map, |_, new| new != *node);
-                report.violation_if(self.expects_minimal_moves_on_join && needless > 0, JoinMovesOnlyNecessaryShards, || {
+                report.violation_if(self.expects_minimal_moves_on_join && needless > 0, MinimalMovementJoin, || {
                     let shards = pluralize(needless as u64, "shard");
                     format!("when server {node} joined, rebalancing needlessly moved {shards} between existing servers")
                 });
                 report.concerns(node);
             }
             Fact::Left { node, .. } => {
-                report.goal_reached(SometimesServerLeave);
+                report.goal_reached(ServerLeaves);
                 let needless = self.count_planned_owner_changes(map, |old, _| old != *node);
-                report.violation_if(self.expects_minimal_moves_on_leave && needless > 0, LeaveMovesOnlyNecessaryShards, || {
+                report.violation_if(self.expects_minimal_moves_on_leave && needless > 0, MinimalMovementLeave, || {
                     let shards = pluralize(needless as u64, "shard");
                     format!("when server {node} left, rebalancing needlessly moved {shards} between the remaining servers")
                 });
@@ -197,7 +195,7 @@ impl Monitor {
                     let (epoch, described) = (map.epoch, self.describe_key_position(position));
                     let sentence =
                         format!("the shard map for epoch {epoch} does not cover {described} exactly once");
-                    report.violation(MapCoversAllKeys, sentence);
+                    report.violation(CompleteMap, sentence);
                     // The range includes its end, to find the shard that stops where a gap begins.
                     let adjacent = map.shards.iter().filter(|it| (it.low..=it.high).contains(&position));
                     report.concerns(&Vec::from_iter(adjacent.map(|it| it.id)));
@@ -234,7 +232,7 @@ impl Monitor {
         let same = self.hot_range.filter(|it| it.shard == hot_shard.id && it.epoch == epoch);
         let hot_since = same.filter(|it| at.since(it.last_reported_at) <= gap).map_or(at, |it| it.hot_since);
         self.hot_range = Some(HotRange { shard: hot_shard.id, epoch, hot_since, last_reported_at: at });
-        report.violation_if(at.since(hot_since) > within, HotRangeEventuallySplit, || {
+        report.violation_if(at.since(hot_since) > within, HotRangeSplit, || {
             format!(
                 "shard {hot_shard} receives {load_percent} % of all requests and has been hot since {hot_since} \
                  without being split"

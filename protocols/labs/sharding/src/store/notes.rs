@@ -8,7 +8,7 @@ use sim::Parameters;
 /// run will actually do.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let (asked, settings) = (Settings::read(parameters), Settings::of(parameters));
-    let Settings { potholes, shards, keys, bound, points, .. } = settings;
+    let Settings { potholes, shards, keys, load_bound, virtual_nodes, .. } = settings;
     let mut notes = Vec::new();
     let mut note = |text: &str| notes.push(text.to_owned());
     if potholes.modulo_placement {
@@ -32,11 +32,14 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
         note(&format!("shards={shards} exceeds keys={keys}, so the run starts with {actual}."));
     }
     let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));
-    if bound != defaults.bound && settings.effective_placement_scheme() != PlacementScheme::BoundedLoads {
-        note(&format!("load_bound={bound} has no effect without placement=bounded."));
+    if load_bound != defaults.load_bound && settings.effective_placement_scheme() != PlacementScheme::Bounded
+    {
+        note(&format!("load_bound={load_bound} has no effect without placement=bounded."));
     }
-    if points != defaults.points && !settings.uses_hash_ring() {
-        note(&format!("virtual_nodes={points} has no effect without placement=ring or placement=bounded."));
+    if virtual_nodes != defaults.virtual_nodes && !settings.uses_hash_ring() {
+        note(&format!(
+            "virtual_nodes={virtual_nodes} has no effect without placement=ring or placement=bounded."
+        ));
     }
     notes
 }

@@ -16,7 +16,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, ShardingLab>) -> Vec<(Invari
             let servers = join_as_prose_list(&servers);
             let sentence =
                 format!("servers {servers} own the same keys (position {position} of the key space)");
-            violations.push((Invariant::SingleOwnerPerKey, sentence));
+            violations.push((Invariant::SingleOwner, sentence));
         }
     }
     if let Some(Actor::Keeper(keeper)) = cluster.actor_state(Settings::METADATA_SERVICE) {
@@ -32,7 +32,7 @@ fn find_gaps_and_overlaps(map: &ShardMap, position_count: u16) -> impl Iterator<
         let shards = map.shards.iter().filter(|shard| shard.contains_key_position(position)).count();
         let sentence =
             || format!("position {position} of the key space is in {shards} shards instead of exactly one");
-        (shards != 1).then(|| (Invariant::MapCoversAllKeys, sentence()))
+        (shards != 1).then(|| (Invariant::CompleteMap, sentence()))
     })
 }
 

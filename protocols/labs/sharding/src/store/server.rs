@@ -42,7 +42,11 @@ impl Server {
         }
         let state = &server.state_including_unsynced;
         let (shards, epoch) = (state.serving_shards().count() as u64, state.max_served_epoch());
-        context.report_fact(Fact::Serves { shards, epoch, handing: state.pending_handoff_count() > 0 });
+        context.report_fact(Fact::ServerStarted {
+            shards,
+            epoch,
+            handing: state.pending_handoff_count() > 0,
+        });
         if context.settings().potholes.handover_before_fsync && shards > 0 {
             let name = |it: &StoredShard| context.settings().range_name(it.low_position, it.high_position);
             let ranges = join_as_prose_list(state.serving_shards().map(name));
@@ -50,7 +54,7 @@ impl Server {
                 format!("finds no handoff record for {ranges} on its disk, so it starts serving")
             });
         }
-        context.set_timer(Timer::LoadWindowEnd, context.settings().window);
+        context.set_timer(Timer::Window, context.settings().load_window);
         server
     }
 
@@ -67,7 +71,7 @@ impl Server {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(Timer::LoadWindowEnd) => self.on_load_window_end(context),
+            Event::Timer(Timer::Window) => self.on_load_window_end(context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             _ => {}
         }
@@ -90,7 +94,7 @@ impl Server {
 
     /// Sends the metadata service the load report for the interval that just ended.
     fn on_load_window_end(&mut self, context: &mut Context<'_>) {
-        let window = context.settings().window;
+        let window = context.settings().load_window;
         let total: u64 = self.requests_by_key_position.values().map(|count| u64::from(*count)).sum();
         let rate = total * 1_000_000_000 / window.0.max(1);
         if rate != self.requests_per_second {
@@ -99,7 +103,7 @@ impl Server {
         }
         let counts = std::mem::take(&mut self.requests_by_key_position).into_iter().collect();
         context.send(Settings::METADATA_SERVICE, Message::Report { counts });
-        context.set_timer(Timer::LoadWindowEnd, window);
+        context.set_timer(Timer::Window, window);
     }
 
     fn write_disk_record(&mut self, write: DiskRecord, context: &mut Context<'_>) {
@@ -122,7 +126,7 @@ impl Server {
 
     fn on_request(&mut self, client: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Request { number: request_id, shard, epoch, ask } = message else { return };
-        context.simulate_processing_time(context.settings().serve);
+        context.simulate_processing_time(context.settings().service_time);
         let (key, text) = (ask.key, ask.to_string().into());
         let position = context.settings().key_position(key);
         *self.requests_by_key_position.entry(position).or_default() += 1;
@@ -131,7 +135,7 @@ impl Server {
         let unchecked = context.settings().potholes.epoch_unchecked;
         let answers = |it: &&StoredShard| unchecked || it.serves_key_position(position) && it.epoch == epoch;
         let Some(stored) = stored.filter(answers) else {
-            context.report_fact(Fact::NotHere { client, text, asked: epoch, mine });
+            context.report_fact(Fact::WrongServer { client, text, asked: epoch, mine });
             context.rule("serve", || {
                 format!(
                     "rejects {client}'s request, because {}",
@@ -235,7 +239,7 @@ impl Server {
                 let range = context.settings().range_name(stored.low_position, stored.high_position);
                 self.write_disk_record(DiskRecord::InstallShard { shard, contents: stored }, context);
                 let named = ShardIdWithRange { id: shard, range };
-                context.report_fact(Fact::Took { shard: named, from, epoch, values });
+                context.report_fact(Fact::TookOver { shard: named, from, epoch, values });
                 context.rule("install", || format!("starts serving shard {shard} from {from}, because epoch {epoch} is newer than any that it has seen for that shard"));
             }
         }
@@ -267,7 +271,7 @@ impl Server {
             let record = DiskRecord::SplitShard { shard, split_position, upper_shard, new_epoch: epoch };
             self.write_disk_record(record, context);
             let [lower, upper] = [shard, upper_shard].map(|id| self.shard_id_with_range(id, context));
-            context.report_fact(Fact::Cut { lower, upper });
+            context.report_fact(Fact::ShardSplit { lower, upper });
             context
                 .rule("split", || format!("splits shard {shard} at key k{split_position} in epoch {epoch}"));
         }

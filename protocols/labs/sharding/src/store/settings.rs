@@ -11,13 +11,10 @@ use sim::prelude::*;
 pub enum KeyDistribution {
     /// Key k is requested 1/(k + 1) times as often as key 0.
     Zipf,
-    #[named("even")]
     Uniform,
     /// Half of all requests are for one key.
-    #[named("celebrity")]
-    SingleHotKey,
-    #[named("off")]
-    NoRequests,
+    HotKey,
+    Off,
 }
 
 /// The settings of a run.
@@ -46,13 +43,13 @@ pub struct Settings {
     pub placement: PlacementScheme,
     /// Number of virtual nodes (tokens) that each server has on the hash ring.
     #[count(8, 1..=64, "points")]
-    pub points: u32,
+    pub virtual_nodes: u32,
     /// With placement=bounded, the most shards that one server may hold, as a percentage of the average.
     #[count(125, 100..=400, "%")]
-    pub bound: u32,
+    pub load_bound: u32,
     /// Maximum number of shards that may be moving at the same time.
     #[count(2, 1..=16, "shards")]
-    pub moves: u16,
+    pub max_moves: u16,
     /// Which keys the generated requests use. “zipf” makes k0 the most popular key, k1 half as popular, and so on.
     /// “uniform” picks every key equally often, “hot-key” sends half of all requests to one key, and “off” generates no
     /// requests.
@@ -61,19 +58,19 @@ pub struct Settings {
     #[common(50)]
     pub reads_share: u64,
     #[common(60ms)]
-    pub think: Span,
+    pub think_time: Span,
     /// The interval over which servers count requests before they report their load to the metadata service.
     #[span(1s, 50ms..=600s)]
-    pub window: Span,
+    pub load_window: Span,
     /// A range is split when it receives more than this share of all requests.
     #[count(30, 5..=100, "%")]
-    pub hot: u32,
+    pub split_threshold: u32,
     /// How long a server takes to process one request.
     #[span(1ms, 0s..=1s)]
-    pub serve: Span,
+    pub service_time: Span,
     /// How often the metadata service resends a move or split command that has not been confirmed.
     #[span(200ms, 5ms..=60s)]
-    pub drive: Span,
+    pub resend_interval: Span,
     #[common(10ms)]
     pub latency_min: Span,
     #[common(30ms)]
@@ -86,7 +83,7 @@ pub struct Settings {
     #[span(400ms, 5ms..=60s)]
     pub timeout: Span,
     #[common(1500ms)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -95,34 +92,20 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// A server answers requests for any shard that it has ever owned, even if the shard has since moved.
-    #[breaks(
-        "Shard epoch is not checked",
-        Invariant::ServesOnlyOwnedShards,
-        "linearizable",
-        "no-lost-write"
-    )]
+    #[breaks("Shard epoch is not checked", Invariant::OnlyOwnerServes, "linearizable", "no-lost-write")]
     pub epoch_unchecked: bool,
     /// Shards are placed by their hash modulo the number of servers, so most of them move whenever a server joins or
     /// leaves.
-    #[breaks(
-        "Placement by hash mod N",
-        Invariant::JoinMovesOnlyNecessaryShards,
-        Invariant::LeaveMovesOnlyNecessaryShards
-    )]
+    #[breaks("Placement by hash mod N", Invariant::MinimalMovementJoin, Invariant::MinimalMovementLeave)]
     pub modulo_placement: bool,
     /// The metadata service never splits a range, however hot it gets.
-    #[breaks("Hot ranges are never split", Invariant::HotRangeEventuallySplit)]
+    #[breaks("Hot ranges are never split", Invariant::HotRangeSplit)]
     pub no_split: bool,
     /// A server sends a shard to its new owner before its own record of the handoff is durable.
-    #[breaks("Hand off before fsync", Invariant::SingleOwnerPerKey, "linearizable", "no-lost-write")]
+    #[breaks("Hand off before fsync", Invariant::SingleOwner, "linearizable", "no-lost-write")]
     pub handover_before_fsync: bool,
     /// A server keeps serving a shard after it has sent a copy to the new owner.
-    #[breaks(
-        "Serve a shard during its handoff",
-        Invariant::SingleOwnerPerKey,
-        "linearizable",
-        "no-lost-write"
-    )]
+    #[breaks("Serve a shard during its handoff", Invariant::SingleOwner, "linearizable", "no-lost-write")]
     pub serve_while_moving: bool,
 }
 
@@ -162,11 +145,11 @@ impl Settings {
 
     /// Returns true if the scheme in effect places shards on a hash ring.
     pub(super) fn uses_hash_ring(&self) -> bool {
-        matches!(self.effective_placement_scheme(), PlacementScheme::Ring | PlacementScheme::BoundedLoads)
+        matches!(self.effective_placement_scheme(), PlacementScheme::Ring | PlacementScheme::Bounded)
     }
 
     pub fn placement_parameters(&self) -> PlacementParameters {
-        PlacementParameters { points: self.points, percent: self.bound, slots: MAGLEV_SLOTS }
+        PlacementParameters { points: self.virtual_nodes, percent: self.load_bound, slots: MAGLEV_SLOTS }
     }
 
     /// Returns true if `actor` is a storage server, including a spare.
@@ -230,13 +213,13 @@ impl Settings {
     /// A generous upper bound on how long a short protocol exchange (eight message hops, each with an fsync and some request
     /// processing) takes when there are no faults.
     pub fn max_message_exchange_time(&self) -> Span {
-        (self.latency_max + self.sync_max + self.serve * 8) * 8
+        (self.latency_max + self.sync_max + self.service_time * 8) * 8
     }
 
     /// Returns true if the timing settings let a request succeed without a timeout when there are no faults. For example, the
     /// client's timeout must cover network, disk and queueing delays, and its deadline must exceed two timeouts.
     pub fn are_timeouts_sufficient(&self) -> bool {
-        self.think >= Span::millis(5) && self.timing_relations().iter().all(Relation::holds)
+        self.think_time >= Span::millis(5) && self.timing_relations().iter().all(Relation::holds)
     }
 
     pub(super) fn timing_relations(&self) -> [Relation; 4] {
@@ -247,20 +230,23 @@ impl Settings {
                 "the longest response time",
                 self.max_message_exchange_time(),
             ),
-            Relation::above("client_deadline", self.give_up, "2 × timeout", self.timeout * 2),
-            Relation::at_least("resend_interval", self.drive, "latency_max", self.latency_max),
+            Relation::above("client_deadline", self.client_deadline, "2 × timeout", self.timeout * 2),
+            Relation::at_least("resend_interval", self.resend_interval, "latency_max", self.latency_max),
             Relation::at_least(
                 "timeout",
                 self.timeout,
                 "4 × service_time × clients",
-                self.serve * u64::from(self.clients) * 4,
+                self.service_time * u64::from(self.clients) * 4,
             ),
         ]
     }
 
     /// The time within which a client must get a response after all faults heal.
     pub fn max_recovery_time(&self) -> Span {
-        self.timeout * 5 + self.drive * 4 + self.max_message_exchange_time() * 3 + self.think * 2
+        self.timeout * 5
+            + self.resend_interval * 4
+            + self.max_message_exchange_time() * 3
+            + self.think_time * 2
     }
 
     /// Returns true if the timeouts allow the lab to guarantee that clients make progress after all faults heal. They must be
@@ -276,7 +262,7 @@ impl Settings {
             "the longest recovery time",
             self.max_recovery_time(),
             "2 × client_deadline",
-            self.give_up * 2,
+            self.client_deadline * 2,
         )]
     }
 
@@ -291,7 +277,7 @@ impl Settings {
     pub(super) fn split_relations(&self) -> [Relation; 1] {
         [Relation::at_least(
             "load_window",
-            self.window,
+            self.load_window,
             "the longest response time",
             self.max_message_exchange_time(),
         )]
@@ -299,7 +285,7 @@ impl Settings {
 
     /// The longest that a shard may stay hot without being split, counted from the first report that it is hot.
     pub fn max_split_delay(&self) -> Span {
-        self.window * 3 + self.drive * 2 + self.max_message_exchange_time() * 2
+        self.load_window * 3 + self.resend_interval * 2 + self.max_message_exchange_time() * 2
     }
 }
 
@@ -334,7 +320,7 @@ pub(super) mod tests {
     #[test]
     fn progress_is_not_guaranteed_with_unsuitable_client_timeouts() {
         assert!(settings(&[]).can_guarantee_progress());
-        for set in ["give_up=4s", "give_up=500ms", "timeout=50ms"] {
+        for set in ["client_deadline=4s", "client_deadline=500ms", "timeout=50ms"] {
             assert!(!settings(&[set]).can_guarantee_progress(), "{set}");
         }
     }

@@ -59,7 +59,7 @@ impl Settings {
     pub(super) fn ring_tokens(&self, servers: &[ActorId], moved: &[Token]) -> Vec<Token> {
         let mut tokens = Vec::new();
         for &server in servers {
-            tokens.extend((1..=self.points).map(|number| {
+            tokens.extend((1..=self.virtual_nodes).map(|number| {
                 let position = virtual_node_position(server.number().into(), number - 1);
                 let chosen = moved.iter().find(|token| (token.server, token.number) == (server, number));
                 chosen.copied().unwrap_or(Token { position, server, number })

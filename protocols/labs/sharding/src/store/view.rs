@@ -21,7 +21,7 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &DurableSh
         Some(Actor::Client(client)) => fill_client_view(client, view),
         None => match &disk.shard_map {
             Some(map) => view.add_field("epoch", "epoch on disk", map.epoch, ""),
-            None => view.add_field("keeps", "shards on disk", disk.serving_shards().count(), ""),
+            None => view.add_field("owned", "shards on disk", disk.serving_shards().count(), ""),
         },
     }
 }
@@ -57,8 +57,8 @@ fn fill_server_view(server: &Server, view: &mut ActorView) {
         0 => format!("{} per second", pluralize(rate, "request")),
         _ => format!("Handing off {}", pluralize(handing as u64, "shard")),
     };
-    view.add_field("keeps", "shards", keeps, "took");
-    view.add_field("handing", "shards being handed off", handing, "hands-over");
+    view.add_field("owned", "shards", keeps, "took-over");
+    view.add_field("handoffs", "shards being handed off", handing, "hands-over");
     let value_count: usize = written.serving_shards().map(|held| held.values_by_key.len()).sum();
     view.add_field("values", "stored values", value_count, "serving");
     view.add_field("rate", "requests per second", rate, "load");
@@ -172,7 +172,7 @@ fn server_cell(id: ActorId, durable: &DurableShards, shard: &Shard) -> TableEntr
 
 fn load_panel(cluster: &Cluster<'_, ShardingLab>, map: &ShardMap) -> StatePanel {
     let keeper = cluster.actor_state(Settings::METADATA_SERVICE).and_then(Actor::keeper);
-    let window = cluster.settings.window.seconds();
+    let window = cluster.settings.load_window.seconds();
     let bar = |(id, server): (ActorId, &Server)| {
         let rate = server.requests_per_second() as f64;
         let mine = map.shards.iter().filter(|shard| shard.owner == id);

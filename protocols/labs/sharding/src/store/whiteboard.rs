@@ -104,7 +104,7 @@ impl WhiteboardInputs<'_> {
     /// Picks the shard to highlight, and returns its index in the shard map. This is the shard involved in the violation being
     /// shown or, without one, the shard that most recently moved or became hot.
     fn focused_shard_index(&self) -> Option<usize> {
-        use Invariant::{ServesOnlyOwnedShards, SingleOwnerPerKey};
+        use Invariant::{OnlyOwnerServes, SingleOwner};
         let (shards, is_safe) = (&self.map.shards, self.violated_guarantee.is_empty());
         let containing = |position| shards.iter().position(|shard| shard.contains_key_position(position));
         if let Some(operation) = self.trace_so_far.counterexample_operations().last().filter(|_| !is_safe) {
@@ -112,15 +112,15 @@ impl WhiteboardInputs<'_> {
         }
         let mut facts = self.trace_so_far.facts::<Fact>((Time::ZERO, self.trace_so_far.time_in_view())).rev();
         let culprit =
-            facts.clone().next().map(|(_, actor, _)| actor).filter(|_| self.is_violated(SingleOwnerPerKey));
-        let served_unowned = self.is_violated(ServesOnlyOwnedShards);
+            facts.clone().next().map(|(_, actor, _)| actor).filter(|_| self.is_violated(SingleOwner));
+        let served_unowned = self.is_violated(OnlyOwnerServes);
         let index_of = |id| shards.iter().position(|shard| shard.id == id);
         let latest = facts.find_map(|(_, actor, fact)| match fact {
             Fact::Serving { position, .. } if served_unowned => containing(*position),
-            Fact::Took { shard, .. } | Fact::HandsOver { shard, .. } if Some(actor) == culprit => {
+            Fact::TookOver { shard, .. } | Fact::HandsOver { shard, .. } if Some(actor) == culprit => {
                 index_of(shard.id)
             }
-            Fact::Hot { shard, .. } if !self.is_violated(SingleOwnerPerKey) => index_of(shard.id),
+            Fact::Hot { shard, .. } if !self.is_violated(SingleOwner) => index_of(shard.id),
             Fact::Moving { shard, .. } if is_safe => index_of(shard.id),
             _ => None,
         });
@@ -155,10 +155,10 @@ impl WhiteboardInputs<'_> {
             let mut cell = |(index, shard): (usize, &Shard)| {
                 let share = (keeper.shard_load(shard) * 100).checked_div(total);
                 let Some(share) = share else { return Some(DiagramItem::new("–", Faint)) };
-                let mut style = if share > settings.hot { Leader } else { Faint };
-                if index == focused_index && self.is_violated(Invariant::HotRangeEventuallySplit) {
+                let mut style = if share > settings.split_threshold { Leader } else { Faint };
+                if index == focused_index && self.is_violated(Invariant::HotRangeSplit) {
                     style = Violation;
-                    let (name, hot) = (self.shard_name(shard), settings.hot);
+                    let (name, hot) = (self.shard_name(shard), settings.split_threshold);
                     let text = format!(
                         "Hot shard: {name} receives {share} % of all requests, but it is never split (the threshold is {hot} %)."
                     );
@@ -197,8 +197,8 @@ impl WhiteboardInputs<'_> {
     fn add_shard_map_rows(&self, rows: &mut Vec<GridRow>, notes: &mut Vec<DiagramItem>) {
         let map = &self.map;
         let moves = self.owners_before_rebalance();
-        let is_violation = self.is_violated(Invariant::JoinMovesOnlyNecessaryShards)
-            || self.is_violated(Invariant::LeaveMovesOnlyNecessaryShards);
+        let is_violation = self.is_violated(Invariant::MinimalMovementJoin)
+            || self.is_violated(Invariant::MinimalMovementLeave);
         let joined = map.members.iter().find(|it| !map.before.contains(it)).map(|it| format!("{it} joined"));
         let left = || map.before.iter().find(|it| !map.members.contains(it)).map(|it| format!("{it} left"));
         if let Some(change) = joined.or_else(left).filter(|_| !moves.is_empty()) {
@@ -261,11 +261,13 @@ impl WhiteboardInputs<'_> {
         let facts = self.trace_so_far.facts::<Fact>((from, now));
         for (at, _, fact) in facts.filter(|(_, actor, _)| *actor == server) {
             match fact {
-                Fact::Took { shard: it, .. } | Fact::Cut { upper: it, .. } if it.id == shard.id => {
+                Fact::TookOver { shard: it, .. } | Fact::ShardSplit { upper: it, .. }
+                    if it.id == shard.id =>
+                {
                     since = Some(at)
                 }
                 // A crash has undone the handoff.
-                Fact::Serves { handing: false, .. } if is_handing => since = Some(at),
+                Fact::ServerStarted { handing: false, .. } if is_handing => since = Some(at),
                 Fact::HandsOver { shard: it, .. } | Fact::Dropped { shard: it } if it.id == shard.id => {
                     is_handing = matches!(fact, Fact::HandsOver { .. });
                     let start = since.take().or((is_first && (is_handing || keeps_serving)).then_some(from));
@@ -284,7 +286,7 @@ impl WhiteboardInputs<'_> {
     /// A timeline of the servers that owned a shard and of the requests that they served for it.
     fn draw_ownership_timeline(&self, shard: &Shard) -> Panel {
         let (past, name) = (self.trace_so_far, self.shard_name(shard));
-        let has_two_owners = self.is_violated(Invariant::SingleOwnerPerKey);
+        let has_two_owners = self.is_violated(Invariant::SingleOwner);
         let length = if has_two_owners { Span::secs(2) } else { TIMELINE_SPAN };
         // On a slow network, a handoff and the requests around it take longer.
         let length = length.max(self.cluster.settings.latency_max * 15);
@@ -354,7 +356,7 @@ impl WhiteboardInputs<'_> {
             if actor != server || !shard.contains_key_position(*position) {
                 continue;
             }
-            if at == self.trace_so_far.time_in_view() && self.is_violated(Invariant::ServesOnlyOwnedShards) {
+            if at == self.trace_so_far.time_in_view() && self.is_violated(Invariant::OnlyOwnerServes) {
                 note = Some(format!(
                     "{server} served “{text}” for client {client}, although it no longer owned that shard."
                 ));
@@ -371,7 +373,7 @@ impl WhiteboardInputs<'_> {
     fn add_handoffs(&self, lanes: &mut Swimlanes, shard: &Shard, period: (Time, Time)) {
         let past = self.trace_so_far;
         for (_, _, event, fact) in past.facts_with_events::<Fact>(period) {
-            if matches!(fact, Fact::Took { shard: taken, .. } if taken.id == shard.id)
+            if matches!(fact, Fact::TookOver { shard: taken, .. } if taken.id == shard.id)
                 && let Some(id) = past.message_handled_in(event)
             {
                 past.add_message(lanes, id, DiagramItem::new("handoff", InTransition));

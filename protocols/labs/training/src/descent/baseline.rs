@@ -36,7 +36,14 @@ mod tests {
 
     #[test]
     fn a_late_stretch_matches_a_computation_from_the_first_step() {
-        for set in ["rate=50", "rate=3", "rate=180", "batch=8", "samples=1000", "staleness=3"] {
+        for set in [
+            "learning_rate=50",
+            "learning_rate=3",
+            "learning_rate=180",
+            "batch=8",
+            "samples=1000",
+            "staleness=3",
+        ] {
             let mut parameters = Parameters::defaults(Settings::PARAMETERS);
             parameters.assign(set).unwrap();
             let (settings, mut reference) = (Settings::read(&parameters), ReferenceTrainer::new(0));

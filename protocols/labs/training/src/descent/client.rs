@@ -20,7 +20,7 @@ impl Requests for TrainingClient {
 
     fn read(verb: &str, args: &[Arc<str>]) -> Result<ClientRequest, String> {
         match (verb, args) {
-            ("read", []) => Ok(ClientRequest::ReadTrainingProgress),
+            ("read", []) => Ok(ClientRequest::Read),
             ("read", _) => Err("expected a command such as “read c1”".to_owned()),
             (_, [word]) => match word.parse() {
                 Ok(steps @ 1..=MAX_STEPS_PER_REQUEST) => Ok(ClientRequest::Train { steps }),
@@ -36,7 +36,7 @@ impl Requests for TrainingClient {
     fn choose(_: &mut Client<Self>, context: &mut Context<'_>) -> Option<ClientRequest> {
         let mut draw = context.new_rng();
         if draw.random_range(0..100) < context.settings().reads_share {
-            return Some(ClientRequest::ReadTrainingProgress);
+            return Some(ClientRequest::Read);
         }
         Some(ClientRequest::Train { steps: draw.random_range(1..=MAX_STEPS_PER_REQUEST) })
     }
@@ -45,15 +45,19 @@ impl Requests for TrainingClient {
     fn begin(&mut self, ask: &ClientRequest, context: &mut Context<'_>) -> (OperationId, ActorId) {
         let (function, input) = match ask {
             ClientRequest::Train { steps } => ("add", Some(Value::from(*steps))),
-            ClientRequest::ReadTrainingProgress => ("read", None),
+            ClientRequest::Read => ("read", None),
         };
-        let label = super::names::DISPLAY_NAMES.reword(&ask.label()).into_owned();
+        let label = ask.operation_label();
         (context.invoke_operation(function, "", input, label), Settings::SERVER_NODE)
     }
 
     fn send(&mut self, open: &mut PendingRequest, is_retry: bool, context: &mut Context<'_>) -> Option<Span> {
-        let (text, node) = (open.request.hashed_trace_text().into(), open.node);
-        context.report_fact(if is_retry { Fact::Retried { text, node } } else { Fact::Asked { text, node } });
+        let (text, node) = (open.request.operation_label().into(), open.node);
+        context.report_fact(if is_retry {
+            Fact::Retried { text, node }
+        } else {
+            Fact::RequestSent { text, node }
+        });
         context.rule("request", || {
             let verb = if is_retry { "resends" } else { "sends" };
             format!("{verb} request {} to the parameter server", open.number)
@@ -63,13 +67,13 @@ impl Requests for TrainingClient {
     }
 
     fn gave_up(&mut self, open: &PendingRequest, context: &mut Context<'_>) {
-        context.report_fact(Fact::GaveUp { text: open.request.hashed_trace_text().into() });
+        context.report_fact(Fact::GaveUp { text: open.request.operation_label().into() });
     }
 
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let Message::Reply { number, answer } = message else { return };
         let Some(open) = client.take_request_for_response(number, context) else { return };
-        let (text, told) = (open.request.hashed_trace_text().into(), answer.hashed_trace_text().into());
+        let (text, told) = (open.request.operation_label().into(), answer.detail().into());
         let (outcome, step) = match answer {
             ServerResponse::Saved { step, .. } => (OperationOutcome::Ok, step),
             ServerResponse::TooManyPendingSteps => {
@@ -77,8 +81,8 @@ impl Requests for TrainingClient {
                 (OperationOutcome::Failed, 0)
             }
         };
-        context.report_fact(Fact::Answered { text, answer: told, node: from, step });
-        let output = (open.request == ClientRequest::ReadTrainingProgress).then(|| Value::from(step));
+        context.report_fact(Fact::ResponseReceived { text, answer: told, node: from, step });
+        let output = (open.request == ClientRequest::Read).then(|| Value::from(step));
         client.complete_request(open.id, outcome, output, from, context);
     }
 }
@@ -100,7 +104,7 @@ mod tests {
             TrainingClient::read(verb, &words.split_whitespace().map(Into::into).collect::<Vec<_>>())
         };
         assert_eq!(request("train", "5"), Ok(ClientRequest::Train { steps: 5 }));
-        assert_eq!(request("read", ""), Ok(ClientRequest::ReadTrainingProgress));
+        assert_eq!(request("read", ""), Ok(ClientRequest::Read));
         for (verb, words) in [("train", ""), ("train", "0"), ("train", "6"), ("train", "x"), ("read", "5")] {
             assert!(request(verb, words).is_err(), "{verb} {words}");
         }

@@ -2,30 +2,29 @@
 
 use super::Model;
 use super::message::format_step_count;
-use super::names::DISPLAY_NAMES;
 use sim::prelude::*;
 
 pub(super) const SERVER_ROLE: Role = Role::new(RoleCategory::Leader, "server", 0);
 pub(super) const WORKER_ROLE: Role = Role::new(RoleCategory::Follower, "worker", 0);
-pub(super) const JOINING_WORKER_ROLE: Role = Role::new(RoleCategory::Candidate, "apart", 0);
+pub(super) const JOINING_WORKER_ROLE: Role = Role::new(RoleCategory::Candidate, "standby", 0);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum Fact {
     /// The parameter server has started or restarted. The checkpoint on its disk holds the model after `step` training steps.
     #[says("{me} starts as the parameter server, with {} saved", format_step_count(*step))]
     #[role(SERVER_ROLE)]
-    Opens { step: u64 },
+    ServerStarts { step: u64 },
     #[says("{me} starts generation {generation} with {}, from step {}", pluralize(*workers, "worker"), step + 1)]
     #[matters]
     Begins { workers: u64, step: u64, generation: u32 },
     /// The server has removed worker `node` from training, because it sent no heartbeat in time or restarted.
     #[says("{me} removes worker {node}, because it has timed out or restarted")]
     #[matters]
-    Misses { node: ActorId },
+    RemovesWorker { node: ActorId },
     /// The server has excluded worker `node` from training for a while (quarantine), because its gradient was corrupt.
     #[says("{me} quarantines worker {node}, because it sent a corrupt gradient")]
     #[matters]
-    ShutsOut { node: ActorId },
+    Quarantines { node: ActorId },
     #[says("{me} starts writing a checkpoint after {}", format_step_count(*step))]
     Writes { step: u64 },
     #[says("{me} saves a checkpoint after {}, with a loss of {}", format_step_count(model.step), model.loss())]
@@ -63,21 +62,17 @@ pub enum Fact {
     #[says("{me} detects a checksum mismatch in the gradient from {node} in step {}", step + 1)]
     #[values(node, step + 1)]
     #[matters]
-    Finds { node: ActorId, step: u64 },
+    DetectsCorruption { node: ActorId, step: u64 },
 
-    #[says("{me} sends the request “{}”", DISPLAY_NAMES.reword(text))]
-    Asked { text: Arc<str>, node: ActorId },
-    #[says("{me} retries the request “{}”", DISPLAY_NAMES.reword(text))]
+    #[says("{me} sends the request “{}”", text)]
+    RequestSent { text: Arc<str>, node: ActorId },
+    #[says("{me} retries the request “{}”", text)]
     Retried { text: Arc<str>, node: ActorId },
-    #[says(
-        "{node} responds to {me}'s request “{}” with “{}”",
-        DISPLAY_NAMES.reword(text),
-        DISPLAY_NAMES.reword(answer)
-    )]
+    #[says("{node} responds to {me}'s request “{}” with “{}”", text, answer)]
     #[values(text, answer, step)]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, step: u64 },
-    #[says("{me} gives up on the request “{}” without knowing whether it took effect", DISPLAY_NAMES.reword(text))]
+    ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId, step: u64 },
+    #[says("{me} gives up on the request “{}” without knowing whether it took effect", text)]
     #[matters]
     GaveUp { text: Arc<str> },
 }

@@ -4,7 +4,7 @@ use super::measure::measure;
 use sim::prelude::figures::*;
 
 /// The name of the figure's curve: the largest learning rate at which training converges.
-const LEARNING_RATE_CURVE_NAME: &str = "the largest that learns";
+const LEARNING_RATE_CURVE_NAME: &str = "largest stable learning rate";
 
 sim::figures! {
     /// A stale gradient points downhill from where the model used to be. If the loss has the same curvature
@@ -38,11 +38,11 @@ fn find_max_stable_learning_rate(staleness: u32) -> Vec<CurvePoint> {
 /// `staleness` steps old, and `rate` is the learning rate in hundredths.
 fn training_converges(staleness: u32, rate: u32) -> bool {
     let measures = Experiment::new(&super::LAB)
-        .set(&format!("staleness={staleness} rate={rate} workers=2 exchange=server"))
-        .set("batch=32 samples=32 sample=0s save=0s checkpoint=100 think=1ms reads_share=0")
-        .set("latency_min=1ms latency_max=1ms sync_min=0s sync_max=0s work=0s")
+        .set(&format!("staleness={staleness} learning_rate={rate} workers=2 exchange=server"))
+        .set("batch=32 samples=32 sample_time=0s save_time=0s checkpoint_every=100 think_time=1ms reads_share=0")
+        .set("latency_min=1ms latency_max=1ms sync_min=0s sync_max=0s processing_time=0s")
         .measure(Span::secs(4), measure);
-    measures.off < 150.0
+    measures.loss < 150.0
 }
 
 #[cfg(test)]

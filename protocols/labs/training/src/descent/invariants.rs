@@ -5,36 +5,36 @@ use super::Fact;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {
     /// The saved model is exactly what a single machine would learn from the same samples by plain gradient descent.
-    #[always("as on one machine")]
-    WeightsMatchSingleMachine,
+    #[always]
+    SingleMachineEquivalence,
     /// Each sample in a step is processed by only one worker.
-    #[always("samples count once")]
-    SampleProcessedOncePerStep,
+    #[always]
+    NoDuplicateSamples,
     /// Once a client has been told that a step is saved, that step survives any crash.
-    #[always("a checkpoint is kept")]
-    CheckpointSurvivesCrash,
+    #[always]
+    CheckpointDurability,
     /// The saved model is exactly what a single machine would learn if it applied each gradient late by the configured staleness.
-    #[always("as with delayed gradients", only_claimed)]
-    WeightsMatchDelayedSgd,
+    #[always(only_claimed)]
+    DelayedGradientEquivalence,
     /// A gradient is late, and a worker has to wait for it and ask again.
-    #[sometimes("all wait for one", when = Fact::Waits { .. })]
-    SometimesGradientIsLate,
+    #[sometimes(when = Fact::Waits { .. })]
+    Straggler,
     /// The server removes a failed worker, and the other workers resume from the last checkpoint and share its samples.
-    #[sometimes("a worker is given up", when = Fact::Misses { .. })]
-    SometimesFailedWorkerRemoved,
+    #[sometimes(when = Fact::RemovesWorker { .. })]
+    WorkerRemoved,
     /// A checksum reveals that a worker has sent a corrupt gradient.
-    #[sometimes("a wrong sum is found", when = Fact::Finds { .. })]
-    SometimesCorruptGradientDetected,
+    #[sometimes(when = Fact::DetectsCorruption { .. })]
+    CorruptionDetected,
     /// A batch has fewer samples than there are workers, so one worker gets none.
-    #[sometimes("a worker has no samples")]
-    SometimesWorkerGetsNoSamples,
+    #[sometimes]
+    WorkerWithoutSamples,
     /// Steps are repeated because they were finished after the last checkpoint.
-    #[sometimes("steps are done again")]
-    SometimesStepsRepeated,
+    #[sometimes]
+    StepsRepeatedAfterFailure,
     /// The server rejects a training request because too many steps are pending.
-    #[sometimes("a request is refused")]
-    SometimesTrainingRequestRejected,
+    #[sometimes]
+    RequestRejected,
     /// A client gives up on a request without knowing whether it took effect.
-    #[sometimes("a client gives up", when = Fact::GaveUp { .. })]
-    SometimesClientGivesUp,
+    #[sometimes(when = Fact::GaveUp { .. })]
+    ClientGivesUp,
 }

@@ -1,12 +1,12 @@
 //! The lab's metadata: its description, commands, tolerated faults, guarantees and layout.
 
-use super::GradientExchange::RingAllReduce;
+use super::GradientExchange::Ring;
 use super::{Invariant, Settings};
 use sim::lab::relation::Relation;
 use sim::prelude::*;
 
 /// The ID of the fault in which a worker silently corrupts the gradients that it sends.
-pub(super) const CORRUPT_GRADIENT_FAULT_ID: &str = "miscount";
+pub(super) const CORRUPT_GRADIENT_FAULT_ID: &str = "corrupt";
 
 pub(super) const ABOUT: LabDescription = LabDescription {
     id: "training",
@@ -45,8 +45,8 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     use Invariant::*;
     let faults = &fault_model(settings);
-    let model = if settings.staleness == 0 { WeightsMatchSingleMachine } else { WeightsMatchDelayedSgd };
-    let invariants = [model, SampleProcessedOncePerStep, CheckpointSurvivesCrash].map(Invariant::name);
+    let model = if settings.staleness == 0 { SingleMachineEquivalence } else { DelayedGradientEquivalence };
+    let invariants = [model, NoDuplicateSamples, CheckpointDurability].map(Invariant::name);
     let always = invariants.into_iter().chain(["interval-counter"]);
     let mut claims: Vec<_> = always.map(|guarantee| GuaranteeClaim::always(guarantee, faults)).collect();
     if settings.timeouts_allow_progress() {
@@ -63,7 +63,7 @@ pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
 /// Places the actors on the canvas: in a circle for a ring all-reduce, and otherwise in columns of clients, server and
 /// workers.
 pub(super) fn canvas_layout(settings: &Settings) -> ClusterLayout {
-    if settings.exchange == RingAllReduce {
+    if settings.exchange == Ring {
         return ClusterLayout::Circle;
     }
     let (clients, workers) = (client_ids(settings.clients), settings.worker_ids().collect());
@@ -79,7 +79,7 @@ pub(super) fn actor_roles(settings: &Settings) -> Roster {
         .with_kind("worker", ActorIcon::Accelerator, &workers)
         .with_connections(&server, &client_ids(settings.clients))
         .with_connections(&server, &workers);
-    if settings.exchange == RingAllReduce {
+    if settings.exchange == Ring {
         for (worker, next) in workers.iter().zip(workers.iter().cycle().skip(1)) {
             cast = cast.with_connections(&[*worker], &[*next]);
         }

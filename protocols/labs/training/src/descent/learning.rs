@@ -15,7 +15,7 @@ impl Model {
     /// Applies one update: subtracts the learning rate times the mean gradient. The mean is always over the full batch size, so
     /// that a short final batch counts for less and cannot make the model overshoot.
     pub fn apply_gradient(&mut self, sum: &Weights, settings: &Settings) {
-        let (divisor, rate) = (100 * i64::from(settings.batch), i64::from(settings.rate));
+        let (divisor, rate) = (100 * i64::from(settings.batch), i64::from(settings.learning_rate));
         let mut weights = *self.weights();
         for (weight, sum) in weights.iter_mut().zip(sum) {
             let change = divide_and_round(sum * rate, divisor);
@@ -73,8 +73,12 @@ mod tests {
         for (late, rate, learns) in
             [(0, 150, true), (1, 150, false), (1, 80, true), (3, 80, false), (3, 40, true)]
         {
-            let settings =
-                settings(&[&format!("staleness={late}"), &format!("rate={rate}"), "batch=32", "samples=64"]);
+            let settings = settings(&[
+                &format!("staleness={late}"),
+                &format!("learning_rate={rate}"),
+                "batch=32",
+                "samples=64",
+            ]);
             let mut model = Model::default();
             (0..200).for_each(|_| model.train_single_machine_step(&settings));
             assert_eq!(model.loss() < 20, learns, "{late} steps late, {rate}: off by {}", model.loss());
@@ -83,7 +87,7 @@ mod tests {
 
     #[test]
     fn diverging_weights_do_not_overflow() {
-        let settings = settings(&["rate=400", "staleness=4", "batch=64"]);
+        let settings = settings(&["learning_rate=400", "staleness=4", "batch=64"]);
         let mut model = Model::default();
         (0..500).for_each(|_| model.train_single_machine_step(&settings));
         assert!(model.loss() > 1_000_000);

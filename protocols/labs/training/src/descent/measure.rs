@@ -13,13 +13,13 @@ sim::measures! {
     /// Training steps saved per second.
     steps in "1/s" = saved / end.seconds();
     /// The final loss: the root mean square error of the predicted prices, in thousands.
-    off = loss;
+    loss = loss;
     /// The number of finished steps that were lost because no checkpoint included them.
-    lost = count_rolled_back_steps(trace) as f64;
+    steps_lost = count_rolled_back_steps(trace) as f64;
     /// How many times a worker timed out waiting for a gradient and asked for it again.
-    waits = count_facts!(trace, Fact::Waits { .. });
+    gradient_timeouts = count_facts!(trace, Fact::Waits { .. });
     /// Requests completed per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// The median latency of completed requests.
     latency_p50 in "ms" = answers.latency_percentile_ms(50);
     /// Messages sent per saved step.
@@ -50,13 +50,13 @@ fn count_rolled_back_steps(trace: &Trace) -> u64 {
 sim::plots! {
     /// The root mean square error of the prices that the model predicts for flats, in thousands, as training progresses.
     "off": "Loss" in "" {
-        "off by" => PlottedQuantity::fact_value_per_actor("learns", 1),
+        "loss" => PlottedQuantity::fact_value_per_actor("learns", 1),
     }
 
     /// Requests completed per second, and requests that were rejected or abandoned.
     "answers": "Requests" in "1/s" {
         "answered" => PlottedQuantity::SuccessRate,
-        "refused or given up" => PlottedQuantity::FailureRate,
+        "rejected or abandoned" => PlottedQuantity::FailureRate,
     }
 
     /// The number of workers in the current generation.

@@ -10,8 +10,7 @@ pub enum ClientRequest {
     #[detail("train for {}", pluralize(*steps, "more step"))]
     Train { steps: u64 },
     #[says("get progress")]
-    #[named("read")]
-    ReadTrainingProgress,
+    Read,
 }
 
 /// The server's response: the step and loss of the latest checkpoint, or a rejection.
@@ -27,23 +26,11 @@ pub enum ServerResponse {
 }
 
 impl ClientRequest {
-    /// Returns the text that stands for this request in a run's trace, such as `train 5`. It must never change, because trace
-    /// hashes include it and the conditions that lessons check match on it.
-    pub(super) fn hashed_trace_text(&self) -> String {
+    /// The request as the timeline and the facts name it.
+    pub(super) fn operation_label(&self) -> String {
         match self {
-            Self::Train { steps } => format!("train {steps}"),
-            Self::ReadTrainingProgress => "how far?".to_owned(),
-        }
-    }
-}
-
-impl ServerResponse {
-    /// Returns the text that stands for this response in a run's trace. The wording must never change, because it goes into trace
-    /// hashes and lessons match on it to detect the response.
-    pub(super) fn hashed_trace_text(&self) -> String {
-        match self {
-            Self::Saved { step, off } => format!("after {} it is off by {off}", format_step_count(*step)),
-            Self::TooManyPendingSteps => "no, too many steps are still to be done".to_owned(),
+            Self::Train { steps } => format!("train for {}", pluralize(*steps, "step")),
+            Self::Read => self.label(),
         }
     }
 }
@@ -69,7 +56,7 @@ pub enum Message {
     #[says("heartbeat")]
     #[detail("heartbeat from a worker in generation {generation} that has finished {}", format_step_count(*step))]
     #[routine]
-    Here { life: u32, generation: u32, step: u64, goal: u64 },
+    Heartbeat { life: u32, generation: u32, step: u64, goal: u64 },
     /// Tells a worker to start training from `model` up to step `goal`. `workers` lists the workers that train together, in ring
     /// order. `generation` is the number of that set of workers, which rises each time that training restarts.
     #[says("start at step {}", model.step + 1)]
@@ -90,7 +77,7 @@ pub enum Message {
     #[says("step {}", step + 1)]
     #[detail("a gradient chunk for step {}, hop {}, summed over {}", step + 1, hop + 1, pluralize(sum.of.into(), "worker"))]
     #[bytes(wire_size_bytes(sum))]
-    Part { generation: u32, step: u64, hop: u16, sum: Arc<GradientSum> },
+    Chunk { generation: u32, step: u64, hop: u16, sum: Arc<GradientSum> },
     /// Asks the previous worker in the ring to resend a gradient chunk of training step `step`. Each worker numbers the chunks
     /// that it sends in a step from 0, and `hop` is the missing chunk's number.
     #[says("resend step {}", step + 1)]
@@ -113,7 +100,7 @@ pub enum Message {
     #[says("bad gradient: {node}")]
     #[detail("reports that a gradient from {node} failed its checksum")]
     #[asks]
-    Wrong { generation: u32, node: ActorId },
+    Corrupt { generation: u32, node: ActorId },
 
     /// Asks the server to write `model` to disk as a checkpoint. `generation` identifies the set of workers that trained it. The
     /// server ignores the request if another set has since taken over.

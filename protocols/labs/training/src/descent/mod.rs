@@ -83,34 +83,24 @@ pub enum Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// A worker sends its next heartbeat.
-    #[named("beat")]
     Heartbeat,
     /// A worker retries whatever it has been waiting for since this timer last fired. For a gradient sum, it asks the previous
     /// worker in the ring for the missing chunk, or resends its own gradient to the server. For a checkpoint, it resends its
     /// request to save.
-    #[named("again")]
-    ResendTimeout,
+    Resend,
     /// The server checks which workers are alive.
-    #[named("look")]
-    CheckWorkerLiveness,
+    CheckWorkers,
     /// Fires when the server should write the next part of the checkpoint in progress to disk.
-    #[named("piece")]
-    WriteNextCheckpointPart,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    CheckpointWrite,
+    Think,
+    Retry,
+    GiveUp,
     /// A worker that trains alone starts its next step.
-    #[named("next")]
-    StartNextStep,
+    Next,
     /// A node's network interface has finished sending a gradient.
-    #[named("sent")]
-    GradientSendFinished,
+    Sent,
     /// A node's network interface has finished receiving a gradient.
-    #[named("received")]
-    GradientReceiveFinished,
+    Received,
 }
 
 #[sim::protocol(
@@ -138,7 +128,7 @@ impl Protocol for DistributedTraining {
     /// Injects silent data corruption into the gradients that a worker sends. The server's sums are never corrupted.
     fn bend(message: &Message, _: &str, _: ActorId, _: u64) -> Option<Message> {
         let mut corrupted = message.clone();
-        let (Message::Part { sum, .. } | Message::Push { sum, .. }) = &mut corrupted else { return None };
+        let (Message::Chunk { sum, .. } | Message::Push { sum, .. }) = &mut corrupted else { return None };
         *sum = Arc::new(sum.with_flipped_bit());
         Some(corrupted)
     }

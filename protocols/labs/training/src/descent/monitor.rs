@@ -68,12 +68,12 @@ impl sim::Monitor<DistributedTraining> for Monitor {
     fn on_fact(&mut self, _: Time, id: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
-            Fact::Opens { step } => {
+            Fact::ServerStarts { step } => {
                 self.newest_checkpoint_step = *step;
                 self.check_acknowledged_steps_saved(report);
             }
             Fact::Begins { step, .. } => {
-                report.goal_reached_if(self.max_finished_step > *step, Invariant::SometimesStepsRepeated);
+                report.goal_reached_if(self.max_finished_step > *step, Invariant::StepsRepeatedAfterFailure);
                 self.max_finished_step = *step;
             }
             Fact::Learns { step, .. } => self.max_finished_step = self.max_finished_step.max(*step),
@@ -82,14 +82,14 @@ impl sim::Monitor<DistributedTraining> for Monitor {
                 self.check_workers_share_no_samples(id, attempt, *share, report);
             }
             Fact::Saves { model } => self.check_checkpoint_weights(model, report),
-            Fact::Answered { step, answer, .. } => {
+            Fact::ResponseReceived { step, answer, .. } => {
                 if *step > self.max_acknowledged_step {
                     (self.max_acknowledged_step, self.acknowledged_client) = (*step, Some(id));
                 }
                 // The reply may have been in flight while the server restarted.
                 self.check_acknowledged_steps_saved(report);
-                let is_rejection = **answer == ServerResponse::TooManyPendingSteps.hashed_trace_text();
-                report.goal_reached_if(is_rejection, Invariant::SometimesTrainingRequestRejected);
+                let is_rejection = **answer == ServerResponse::TooManyPendingSteps.detail();
+                report.goal_reached_if(is_rejection, Invariant::RequestRejected);
             }
             _ => {}
         }
@@ -106,7 +106,7 @@ impl Monitor {
         samples: SampleBitSet,
         report: &mut MonitorReport,
     ) {
-        report.goal_reached_if(samples == 0, Invariant::SometimesWorkerGetsNoSamples);
+        report.goal_reached_if(samples == 0, Invariant::WorkerWithoutSamples);
         let shares = self.used_samples_by_attempt.entry(attempt).or_default();
         // A restarted worker may compute the same share again.
         shares.insert(worker, samples);
@@ -114,7 +114,7 @@ impl Monitor {
         if let Some((other, _)) = overlap {
             let sentence =
                 format!("{worker} and {other} processed the same samples in step {}", attempt.step + 1);
-            report.violation(Invariant::SampleProcessedOncePerStep, sentence);
+            report.violation(Invariant::NoDuplicateSamples, sentence);
             report.concerns(&(worker, other, StepNumber { step: attempt.step }));
         }
         keep_highest_keys(&mut self.used_samples_by_attempt, MAX_TRACKED_STEPS);
@@ -122,7 +122,7 @@ impl Monitor {
 
     fn check_acknowledged_steps_saved(&self, report: &mut MonitorReport) {
         let (told, saved) = (self.max_acknowledged_step, self.newest_checkpoint_step);
-        report.violation_if(saved < told, Invariant::CheckpointSurvivesCrash, || {
+        report.violation_if(saved < told, Invariant::CheckpointDurability, || {
             let saved = format_step_count(saved);
             format!(
                 "a client was told that step {told} was saved, but the server's checkpoint has only {saved}"
@@ -140,9 +140,13 @@ impl Monitor {
             // The step is not named, because the weights may have diverged in any earlier step.
             report.violation_if(*model.weights() != expected, invariant, describe);
         };
-        compare(&mut self.single_machine_reference, "a single machine", Invariant::WeightsMatchSingleMachine);
+        compare(&mut self.single_machine_reference, "a single machine", Invariant::SingleMachineEquivalence);
         if let Some(delayed) = &mut self.delayed_gradient_reference {
-            compare(delayed, "a single machine with delayed gradients", Invariant::WeightsMatchDelayedSgd);
+            compare(
+                delayed,
+                "a single machine with delayed gradients",
+                Invariant::DelayedGradientEquivalence,
+            );
         }
     }
 }

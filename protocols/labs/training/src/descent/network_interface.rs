@@ -40,9 +40,9 @@ struct GradientMessageId {
 
 /// Returns the generation, step and chunk number that identify a gradient message, or `None` if the message carries no gradient.
 fn gradient_message_id(message: &Message) -> Option<GradientMessageId> {
-    use Message::{Part, Push, Total};
+    use Message::{Chunk, Push, Total};
     match *message {
-        Part { generation, step, hop, .. } => Some(GradientMessageId { generation, step, hop }),
+        Chunk { generation, step, hop, .. } => Some(GradientMessageId { generation, step, hop }),
         Push { generation, step, .. } | Total { generation, step, .. } => {
             Some(GradientMessageId { generation, step, hop: 0 })
         }
@@ -52,7 +52,7 @@ fn gradient_message_id(message: &Message) -> Option<GradientMessageId> {
 
 /// Says so if this node corrupts the gradient in `message`, or passes on a sum that is corrupt already.
 fn explain_corruption(receiver: ActorId, message: &Message, context: &mut Context<'_>) {
-    let (Message::Part { step, sum, .. }
+    let (Message::Chunk { step, sum, .. }
     | Message::Push { step, sum, .. }
     | Message::Total { step, sum, .. }) = message
     else {
@@ -86,15 +86,15 @@ impl NetworkInterface {
     /// `generation` is the number of that set, and `workers` is its size.
     pub(super) fn reset_for_generation(&mut self, generation: u32, workers: u64, context: &mut Context<'_>) {
         *self = Self { membership_generation: generation, worker_count: workers, ..Self::default() };
-        context.cancel_timer(Timer::GradientSendFinished);
-        context.cancel_timer(Timer::GradientReceiveFinished);
+        context.cancel_timer(Timer::Sent);
+        context.cancel_timer(Timer::Received);
     }
 
     /// Returns how long it takes to send or receive `message` at the node's bandwidth, or `None` if it takes no time. Only
     /// gradients take time, and only if they belong to the set of workers that the node currently trains with.
     fn transmission_time(&self, message: &Message, context: &Context<'_>) -> Option<Span> {
         gradient_message_id(message).filter(|id| id.generation == self.membership_generation)?;
-        let parts = if matches!(message, Message::Part { .. }) { self.worker_count.max(1) } else { 1 };
+        let parts = if matches!(message, Message::Chunk { .. }) { self.worker_count.max(1) } else { 1 };
         let time = Span(context.settings().gradient_transmission_time().0 / parts);
         (time > Span::ZERO).then_some(time)
     }
@@ -115,7 +115,7 @@ impl NetworkInterface {
     fn send_next_queued_gradient(&self, context: &mut Context<'_>) {
         let Some(transfer) = self.outgoing_transfers.front() else { return };
         context.send(transfer.peer, transfer.message.clone());
-        context.set_timer(Timer::GradientSendFinished, transfer.transmission_time);
+        context.set_timer(Timer::Sent, transfer.transmission_time);
     }
 
     /// Passes an event through the network interface, which delays incoming gradients by their transmission time. Returns the
@@ -133,17 +133,17 @@ impl NetworkInterface {
                 };
                 let transfer = GradientTransfer { peer: from, message, transmission_time };
                 if enqueue_unless_duplicate(&mut self.incoming_transfers, transfer) {
-                    context.set_timer(Timer::GradientReceiveFinished, transmission_time);
+                    context.set_timer(Timer::Received, transmission_time);
                 }
             }
-            Event::Timer(Timer::GradientSendFinished) => {
+            Event::Timer(Timer::Sent) => {
                 self.outgoing_transfers.pop_front();
                 self.send_next_queued_gradient(context);
             }
-            Event::Timer(Timer::GradientReceiveFinished) => {
+            Event::Timer(Timer::Received) => {
                 let GradientTransfer { peer, message, .. } = self.incoming_transfers.pop_front()?;
                 if let Some(next) = self.incoming_transfers.front() {
-                    context.set_timer(Timer::GradientReceiveFinished, next.transmission_time);
+                    context.set_timer(Timer::Received, next.transmission_time);
                 }
                 return Some(Event::Message { from: peer, message });
             }

@@ -50,7 +50,7 @@ impl ReferenceTrainer {
         let divisor = 100 * i64::from(settings.batch);
         for (weight, sum) in self.weights.iter_mut().zip(gradient) {
             // Rounds half away from zero.
-            let change = (sum.abs() * i64::from(settings.rate) + divisor / 2) / divisor;
+            let change = (sum.abs() * i64::from(settings.learning_rate) + divisor / 2) / divisor;
             *weight = (*weight - sum.signum() * change).clamp(-MAX_WEIGHT_MAGNITUDE, MAX_WEIGHT_MAGNITUDE);
         }
         self.next_batch_start = end % settings.samples;

@@ -13,5 +13,5 @@ pub(super) fn find_violations(cluster: &Cluster<'_, DistributedTraining>) -> Opt
     let (step, differs) = (saved.step, saved.weights() != alone.weights());
     let sentence =
         || format!("the checkpoint at step {step} differs from the model that a single machine would learn");
-    differs.then(|| (Invariant::WeightsMatchSingleMachine, sentence()))
+    differs.then(|| (Invariant::SingleMachineEquivalence, sentence()))
 }

@@ -58,8 +58,8 @@ pub struct ParameterServer {
 
 impl ParameterServer {
     pub fn start(store: &ServerDurableState, context: &mut Context<'_>) -> Self {
-        context.report_fact(Fact::Opens { step: store.checkpoint_step() });
-        context.set_timer(Timer::CheckWorkerLiveness, context.settings().beat);
+        context.report_fact(Fact::ServerStarts { step: store.checkpoint_step() });
+        context.set_timer(Timer::CheckWorkers, context.settings().heartbeat);
         Self { stored_state: store.clone(), started_at: context.monotonic_time(), ..Self::default() }
     }
 
@@ -91,25 +91,23 @@ impl ParameterServer {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
-            Event::Timer(Timer::CheckWorkerLiveness) => {
-                context.set_timer(Timer::CheckWorkerLiveness, context.settings().beat);
+            Event::Timer(Timer::CheckWorkers) => {
+                context.set_timer(Timer::CheckWorkers, context.settings().heartbeat);
                 self.restart_on_membership_change(false, context);
             }
-            Event::Timer(Timer::WriteNextCheckpointPart) => self.write_next_checkpoint_part(context),
+            Event::Timer(Timer::CheckpointWrite) => self.write_next_checkpoint_part(context),
             _ => {}
         }
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
-        use ClientRequest::{ReadTrainingProgress, Train};
-        use Message::{Here, Push, Request, Save, Wrong};
+        use ClientRequest::{Read, Train};
+        use Message::{Corrupt, Heartbeat, Push, Request, Save};
         let current = self.stored_state.generation;
         match message {
-            Request { number, ask: ReadTrainingProgress } => {
-                self.reply_with_checkpoint_status(from, number, context)
-            }
+            Request { number, ask: Read } => self.reply_with_checkpoint_status(from, number, context),
             Request { number, ask: Train { steps } } => self.on_train_request(from, number, steps, context),
-            Here { life: incarnation, generation, goal, .. } => {
+            Heartbeat { life: incarnation, generation, goal, .. } => {
                 // Ignore a delayed heartbeat from before the worker's restart.
                 if self.last_heartbeat_by_worker.get(&from).is_some_and(|last| incarnation < last.incarnation)
                 {
@@ -126,10 +124,10 @@ impl ParameterServer {
                     self.send_after_sync(from, goal, context);
                 }
             }
-            Push { generation, .. } | Wrong { generation, .. } | Save { generation, .. }
+            Push { generation, .. } | Corrupt { generation, .. } | Save { generation, .. }
                 if generation != current => {}
             Push { step, sum, .. } => self.add_gradient(from, step, &sum, context),
-            Wrong { node, .. } => self.quarantine_worker(node, context),
+            Corrupt { node, .. } => self.quarantine_worker(node, context),
             Save { model, .. } => self.on_checkpoint_request(from, model, context),
             _ => {}
         }
@@ -184,7 +182,7 @@ impl ParameterServer {
     /// Losing a worker causes a restart at once. A restart discards unsaved steps, so a new worker is admitted only when all
     /// requested steps are saved or `just_checkpointed` is true.
     fn restart_on_membership_change(&mut self, just_checkpointed: bool, context: &mut Context<'_>) {
-        let (now, patience) = (context.monotonic_time(), context.settings().patience);
+        let (now, patience) = (context.monotonic_time(), context.settings().worker_timeout);
         self.quarantine_end_by_worker.retain(|_, until| *until > now);
         let heartbeats = self.last_heartbeat_by_worker.iter();
         let recent = heartbeats.filter(|(_, heard)| now.since(heard.received_at) < patience);
@@ -197,7 +195,7 @@ impl ParameterServer {
         let has_left = |id: &ActorId| alive.get(id) != self.active_incarnations.get(id);
         let lost: Vec<ActorId> = self.active_workers().filter(has_left).collect();
         for node in lost.iter().filter(|node| !self.quarantine_end_by_worker.contains_key(*node)) {
-            context.report_fact(Fact::Misses { node: *node });
+            context.report_fact(Fact::RemovesWorker { node: *node });
             context.rule("members", || {
                 format!("removes {node}, which has restarted or has sent no heartbeat for {patience}")
             });
@@ -243,7 +241,7 @@ impl ParameterServer {
     /// kept, because it exchanges no gradients.
     fn quarantine_worker(&mut self, node: ActorId, context: &mut Context<'_>) {
         if self.active_incarnations.len() > 1 && self.active_incarnations.contains_key(&node) {
-            context.report_fact(Fact::ShutsOut { node });
+            context.report_fact(Fact::Quarantines { node });
             context.rule("members", || {
                 format!("excludes {node} for {QUARANTINE_DURATION}, because its gradient failed the checksum")
             });
@@ -285,8 +283,8 @@ impl ParameterServer {
         self.persist(ServerDiskRecord::Piece { model: Arc::clone(&model), piece, over }, context);
         if piece + 1 < PARTS_PER_CHECKPOINT {
             self.checkpoint_in_progress = Some(CheckpointWrite { model, parts_written: piece + 1 });
-            let pause = Span(context.settings().save.0 / u64::from(PARTS_PER_CHECKPOINT - 1));
-            return context.set_timer(Timer::WriteNextCheckpointPart, pause.max(Span::micros(1)));
+            let pause = Span(context.settings().save_time.0 / u64::from(PARTS_PER_CHECKPOINT - 1));
+            return context.set_timer(Timer::CheckpointWrite, pause.max(Span::micros(1)));
         }
         let step = model.step;
         context.report_fact(Fact::Saves { model });

@@ -8,11 +8,9 @@ use sim::{ActorId, Span};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum GradientExchange {
     /// Ring all-reduce: each worker passes one chunk at a time to the next (Patarasuk and Yuan 2009).
-    #[named("ring")]
-    RingAllReduce,
+    Ring,
     /// Every worker sends its gradient to the parameter server, which returns the sum (Li and others 2014).
-    #[named("server")]
-    ParameterServer,
+    Server,
 }
 
 #[derive(Clone, Debug, sim::Settings)]
@@ -40,7 +38,7 @@ pub struct Settings {
     pub staleness: u64,
     /// The learning rate in hundredths, so 50 means 0.5.
     #[count(50, 1..=400, "hundredths")]
-    pub rate: u32,
+    pub learning_rate: u32,
     /// The number of samples per step, which are divided among the workers.
     #[count(30, 1..=64, "samples")]
     pub batch: u32,
@@ -49,23 +47,23 @@ pub struct Settings {
     pub samples: u64,
     /// How long a worker takes to process one sample.
     #[span(1ms, 0s..=1s)]
-    pub sample: Span,
+    pub sample_time: Span,
     /// The number of steps between checkpoints. The model is also saved whenever all requested steps are finished.
     #[count(5, 1..=100, "steps")]
-    pub checkpoint: u64,
+    pub checkpoint_every: u64,
     /// How long it takes to write a checkpoint.
     #[span(60ms, 0s..=60s)]
-    pub save: Span,
+    pub save_time: Span,
     /// How often a worker sends a heartbeat to the server. It sends none while it computes.
     #[span(150ms, 5ms..=60s)]
-    pub beat: Span,
+    pub heartbeat: Span,
     /// How long the server waits for a worker's next heartbeat before it removes that worker. Other messages do not count.
     #[span(600ms, 10ms..=600s)]
-    pub patience: Span,
+    pub worker_timeout: Span,
     /// How long a node waits for a missing message before it asks again. The time needed to transmit gradients is added to
     /// this.
     #[span(100ms, 5ms..=60s)]
-    pub resend: Span,
+    pub resend_timeout: Span,
     #[common]
     pub latency_min: Span,
     #[common]
@@ -75,17 +73,17 @@ pub struct Settings {
     #[common]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common(200ms)]
-    pub think: Span,
+    pub think_time: Span,
     #[common]
     pub reads_share: u64,
     #[common(300ms)]
     pub timeout: Span,
     #[common(10s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -98,21 +96,21 @@ pub struct Potholes {
     pub uneven_batches: bool,
     /// The workers' average gradients are averaged without weights, so samples on workers with smaller shares count for
     /// more.
-    #[breaks("Unweighted average of averages", WeightsMatchSingleMachine, WeightsMatchDelayedSgd)]
+    #[breaks("Unweighted average of averages", SingleMachineEquivalence, DelayedGradientEquivalence)]
     pub mean_of_means: bool,
     /// All workers sample the data with the same seed, so they process the same samples.
     #[breaks(
         "Same seed on every worker",
-        SampleProcessedOncePerStep,
-        WeightsMatchSingleMachine,
-        WeightsMatchDelayedSgd
+        NoDuplicateSamples,
+        SingleMachineEquivalence,
+        DelayedGradientEquivalence
     )]
     pub same_seed: bool,
     /// Each checkpoint overwrites the previous one, so a crash during the write leaves no valid checkpoint.
-    #[breaks("Overwrite the only checkpoint", "interval-counter", CheckpointSurvivesCrash)]
+    #[breaks("Overwrite the only checkpoint", "interval-counter", CheckpointDurability)]
     pub overwrite_checkpoint: bool,
     /// Nodes do not verify gradient checksums, so silent data corruption reaches the model.
-    #[breaks("Gradient checksums not verified", WeightsMatchSingleMachine, WeightsMatchDelayedSgd)]
+    #[breaks("Gradient checksums not verified", SingleMachineEquivalence, DelayedGradientEquivalence)]
     pub no_checksum: bool,
 }
 
@@ -146,62 +144,69 @@ impl Settings {
     /// An upper bound on the time spent transmitting gradients in one training step. It depends on the bandwidth, and excludes
     /// latency.
     fn max_gradient_exchange_time(&self) -> Span {
-        let is_ring = self.exchange == GradientExchange::RingAllReduce;
+        let is_ring = self.exchange == GradientExchange::Ring;
         self.gradient_transmission_time() * if is_ring { 2 } else { 2 * u64::from(self.workers) }
     }
 
-    /// How long a worker waits for a missing message before it asks again: the `resend` setting plus the longest
+    /// How long a worker waits for a missing message before it asks again: the `resend_timeout` setting plus the longest
     /// transmission time, so that gradients still being sent do not count as lost.
     pub(super) fn resend_interval(&self) -> Span {
-        self.resend + self.max_gradient_exchange_time() * (self.staleness + 1)
+        self.resend_timeout + self.max_gradient_exchange_time() * (self.staleness + 1)
     }
 
     /// An upper bound on the duration of one training step without faults: computing a whole batch, plus the latency of
     /// every hop around the ring. It excludes transmission time.
     fn max_step_time(&self) -> Span {
         let hops = u64::from(self.workers) * 2;
-        self.sample * u64::from(self.batch) + (self.latency_max + self.work * 4) * hops
+        self.sample_time * u64::from(self.batch) + (self.latency_max + self.processing_time * 4) * hops
     }
 
     /// The time within which a client must get a response after all faults heal. It covers removing or readmitting a missing
     /// worker, redoing all requested steps from the last checkpoint, and an fsync that started on a disk slowed 100 times.
     pub fn recovery_time_bound(&self) -> Span {
-        let steps = MAX_STEPS_PER_REQUEST * 2 + self.checkpoint;
-        let saves = MAX_STEPS_PER_REQUEST * 2 / self.checkpoint + 3;
+        let steps = MAX_STEPS_PER_REQUEST * 2 + self.checkpoint_every;
+        let saves = MAX_STEPS_PER_REQUEST * 2 / self.checkpoint_every + 3;
         let resends = 4 + 2 * (self.staleness + 1) * u64::from(self.workers);
         let disks = Span::millis(500).max(self.sync_max * 100);
-        let membership_change = self.patience + self.beat * 2 + QUARANTINE_DURATION;
+        let membership_change = self.worker_timeout + self.heartbeat * 2 + QUARANTINE_DURATION;
         let exchange = self.max_gradient_exchange_time();
-        let retries = self.resend * 4 + exchange * (self.staleness + 1) * resends;
-        let training = (self.max_step_time() + exchange) * steps + (self.save + self.sync_max * 5) * saves;
-        membership_change + retries + training + disks + self.timeout * 2 + self.think * 2
+        let retries = self.resend_timeout * 4 + exchange * (self.staleness + 1) * resends;
+        let training =
+            (self.max_step_time() + exchange) * steps + (self.save_time + self.sync_max * 5) * saves;
+        membership_change + retries + training + disks + self.timeout * 2 + self.think_time * 2
     }
 
     /// Returns true if the timeouts are long enough for the lab to guarantee progress.
     ///
     /// Three conditions must hold. Clients must wait at least [`Self::recovery_time_bound`] before they give up. The server must
-    /// not time out a worker that is merely busy. The resend timeout must be at least 64 times the `work` setting, the time to
+    /// not time out a worker that is merely busy. The resend timeout must be at least 64 times the `processing_time` setting, the time to
     /// process one event.
     pub fn timeouts_allow_progress(&self) -> bool {
         self.progress_relations().iter().all(Relation::holds)
     }
 
     pub(super) fn progress_relations(&self) -> [Relation; 3] {
-        let max_silence = self.beat * 2 + self.latency_max * 2 + self.max_step_time() * (self.staleness + 1);
+        let max_silence =
+            self.heartbeat * 2 + self.latency_max * 2 + self.max_step_time() * (self.staleness + 1);
         [
             Relation::at_least(
                 "client_deadline",
-                self.give_up,
+                self.client_deadline,
                 "the longest recovery time",
                 self.recovery_time_bound(),
             ),
             Relation::at_least(
                 "worker_timeout",
-                self.patience,
+                self.worker_timeout,
                 "a healthy worker's longest silence",
                 max_silence,
             ),
-            Relation::at_least("resend_timeout", self.resend, "64 × processing_time", self.work * 64),
+            Relation::at_least(
+                "resend_timeout",
+                self.resend_timeout,
+                "64 × processing_time",
+                self.processing_time * 64,
+            ),
         ]
     }
 }

@@ -23,7 +23,7 @@ fn fill_server_view(server: &ParameterServer, view: &mut ActorView) {
     view.headline = format!("Parameter server, checkpointed after {}", format_step_count(saved));
     view.badge = format!("saved {saved}");
     view.add_field("saved", "steps saved", saved, "saves");
-    view.add_field("off", "loss", store.checkpoint_loss(), "saves");
+    view.add_field("loss", "loss", store.checkpoint_loss(), "saves");
     view.add_field("goal", "target step", store.goal, "goal");
     if let Some(step) = server.pending_checkpoint_step() {
         view.subline = format!("Writing the checkpoint for step {step}");
@@ -44,9 +44,9 @@ fn fill_worker_view(me: ActorId, worker: &Worker, view: &mut ActorView) {
     };
     view.badge = format!("{step} done");
     view.add_field("step", "steps finished", step, "learns");
-    view.add_field("off", "loss", worker.model.loss(), "learns");
+    view.add_field("loss", "loss", worker.model.loss(), "learns");
     if has_joined && worker.previous_in_ring(me) != me {
-        view.add_field("before", "previous worker in the ring", worker.previous_in_ring(me), "joins");
+        view.add_field("predecessor", "previous worker in the ring", worker.previous_in_ring(me), "joins");
     }
 }
 

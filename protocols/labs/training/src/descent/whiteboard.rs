@@ -45,7 +45,7 @@ struct GradientExchangeSnapshot<'a> {
 
 pub(super) fn draw(cluster: &Cluster<'_, DistributedTraining>, past: &TraceSoFar<'_>) -> Whiteboard {
     let round = GradientExchangeSnapshot::from_cluster(cluster);
-    let is_ring = cluster.settings.exchange == GradientExchange::RingAllReduce;
+    let is_ring = cluster.settings.exchange == GradientExchange::Ring;
     let server = cluster.nodes_with_disks(Actor::server).next();
     let store = server.map(|(_, server, disk)| server.map_or(disk, ParameterServer::stored_state));
     let state = if cluster.actor_state(Settings::SERVER_NODE).is_some() { "" } else { " (down)" };
@@ -110,8 +110,8 @@ fn loss_chart_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
     let alone = expected.iter().find(|(step, _)| *step == last).map_or(actual, |(_, loss)| *loss);
     // Stale gradients are meant to give another model, so only a loss that is far higher counts as wrong.
     let differs = violation.is_some_and(|it| match settings.staleness {
-        0 => it.id == Invariant::WeightsMatchSingleMachine.name() || alone != actual,
-        _ => it.id == Invariant::WeightsMatchDelayedSgd.name() || actual > alone.max(initial),
+        0 => it.id == Invariant::SingleMachineEquivalence.name() || alone != actual,
+        _ => it.id == Invariant::DelayedGradientEquivalence.name() || actual > alone.max(initial),
     });
     let points = |curve: &LossCurve| curve.iter().map(|&(x, y)| (x as f64, y.max(1) as f64)).collect();
     let mut chart = Chart::new("training step", "loss");
@@ -150,13 +150,15 @@ fn loss_chart_panel(settings: &Settings, past: &TraceSoFar<'_>) -> Panel {
 /// If the violation being shown is a lost checkpoint, returns a note that gives the training step of that checkpoint and the
 /// earlier step that the server fell back to. Otherwise returns `None`.
 fn describe_lost_checkpoint(past: &TraceSoFar<'_>) -> Option<String> {
-    let is_meant = |id| id == Invariant::CheckpointSurvivesCrash.name() || id == "interval-counter";
+    let is_meant = |id| id == Invariant::CheckpointDurability.name() || id == "interval-counter";
     let violation = past.shown_violation().filter(|it| is_meant(it.id))?;
     let mut found = None;
     for (at, _, fact) in past.facts::<Fact>((Time::ZERO, violation.at)).rev() {
         match (fact, found) {
-            (Fact::Opens { step }, None) => found = Some((*step, "restarted from")),
-            (Fact::Answered { step, .. }, _) if at == violation.at => found = Some((*step, "then reported")),
+            (Fact::ServerStarts { step }, None) => found = Some((*step, "restarted from")),
+            (Fact::ResponseReceived { step, .. }, _) if at == violation.at => {
+                found = Some((*step, "then reported"))
+            }
             (Fact::Saves { model }, Some((step, verb))) if step < model.step => {
                 let saved = model.step;
                 return Some(format!(

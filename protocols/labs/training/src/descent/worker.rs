@@ -115,8 +115,11 @@ impl Worker {
 
     fn send_heartbeat(&self, context: &mut Context<'_>) {
         let (life, generation, goal) = (self.incarnation, self.membership_generation, self.target_step_count);
-        context.send(Settings::SERVER_NODE, Message::Here { life, generation, step: self.model.step, goal });
-        context.set_timer(Timer::Heartbeat, context.settings().beat);
+        context.send(
+            Settings::SERVER_NODE,
+            Message::Heartbeat { life, generation, step: self.model.step, goal },
+        );
+        context.set_timer(Timer::Heartbeat, context.settings().heartbeat);
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
@@ -124,8 +127,8 @@ impl Worker {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
-            Event::Timer(Timer::ResendTimeout) => self.on_resend_timeout(context),
-            Event::Timer(Timer::StartNextStep) => self.compute_pending_gradients(context),
+            Event::Timer(Timer::Resend) => self.on_resend_timeout(context),
+            Event::Timer(Timer::Next) => self.compute_pending_gradients(context),
             _ => {}
         }
     }
@@ -148,13 +151,13 @@ impl Worker {
                 self.target_step_count = self.target_step_count.max(goal);
                 self.compute_pending_gradients(context);
             }
-            Message::Part { generation, step, hop, sum } if generation == current => {
+            Message::Chunk { generation, step, hop, sum } if generation == current => {
                 self.on_gradient_chunk(from, step, hop, sum, context);
             }
             Message::Missing { generation, step, hop } if generation == current => {
                 let sent = self.steps.get(&step).and_then(|step| step.sent_chunks.get(usize::from(hop)));
                 let Some(sum) = sent.cloned() else { return };
-                self.network_interface.send(from, Message::Part { generation, step, hop, sum }, context);
+                self.network_interface.send(from, Message::Chunk { generation, step, hop, sum }, context);
             }
             Message::Total { generation, step, sum } if generation == current && step >= self.model.step => {
                 self.steps.entry(step).or_default().complete_sum = Some(sum);
@@ -178,12 +181,12 @@ impl Worker {
             self.compute_and_send_gradient(self.next_step_to_compute - 1, context);
             // A sole worker never waits, so yield between steps to let its heartbeats and incoming messages through.
             if self.ring_members.len() == 1 {
-                context.set_timer(Timer::StartNextStep, Span::micros(1));
+                context.set_timer(Timer::Next, Span::micros(1));
                 break;
             }
         }
-        if self.has_unfinished_work() && !context.is_timer_set(Timer::ResendTimeout) {
-            context.set_timer(Timer::ResendTimeout, context.settings().resend_interval());
+        if self.has_unfinished_work() && !context.is_timer_set(Timer::Resend) {
+            context.set_timer(Timer::Resend, context.settings().resend_interval());
         }
     }
 
@@ -212,7 +215,7 @@ impl Worker {
         }
         let Some(weights) = self.model.weights_for_step(step, &settings) else { return };
         let samples = u64::from(share.count_ones());
-        context.simulate_processing_time(settings.sample * samples);
+        context.simulate_processing_time(settings.sample_time * samples);
         let mut own = gradient(weights, own);
         if potholes.mean_of_means && samples > 0 {
             // Scale the sum as if all workers had equally many samples.
@@ -234,7 +237,7 @@ impl Worker {
             format!("computes the gradient for step {} from share {} of {workers} ({samples} of {}), with the weights after step {seen}{lapse}", step + 1, index + 1, pluralize(count, "sample"))
         });
         context.concerns(&StepNumber { step });
-        if settings.exchange == GradientExchange::ParameterServer && workers > 1 {
+        if settings.exchange == GradientExchange::Server && workers > 1 {
             let sum = Arc::new(GradientSum::new(&own));
             self.steps.entry(step).or_default().parts = vec![Arc::clone(&sum)];
             return self.send_gradient_to_server(step, sum, context);
@@ -268,7 +271,7 @@ impl Worker {
             return;
         }
         if reject_if_corrupt(&chunk, from, step, context) {
-            let wrong = Message::Wrong { generation: self.membership_generation, node: from };
+            let wrong = Message::Corrupt { generation: self.membership_generation, node: from };
             return context.send(Settings::SERVER_NODE, wrong);
         }
         let known = self.steps.entry(step).or_default();
@@ -324,7 +327,7 @@ impl Worker {
         let Some(sum) = step.parts.get(chunk_index).cloned() else { return };
         let hop = step.sent_chunks.len() as u16;
         step.sent_chunks.push(Arc::clone(&sum));
-        let chunk = Message::Part { generation: self.membership_generation, step: step_number, hop, sum };
+        let chunk = Message::Chunk { generation: self.membership_generation, step: step_number, hop, sum };
         self.network_interface.send(to, chunk, context);
     }
 
@@ -335,7 +338,7 @@ impl Worker {
     fn apply_summed_gradients(&mut self, context: &mut Context<'_>) {
         while let Some(sum) = self.steps.get(&self.model.step).and_then(|step| step.complete_sum.clone()) {
             let settings = context.settings();
-            let (staleness, every) = (settings.staleness, settings.checkpoint);
+            let (staleness, every) = (settings.staleness, settings.checkpoint_every);
             self.model.apply_gradient(&sum.to_gradient_array(), settings);
             let (step, off) = (self.model.step, self.model.loss());
             context.report_fact(Fact::Learns { step, off });
@@ -374,7 +377,7 @@ impl Worker {
             self.ask_server_to_checkpoint(context);
         }
         if let Some(step) = step.filter(|_| awaits.awaited_chunk == before.awaited_chunk) {
-            let is_ring = context.settings().exchange == GradientExchange::RingAllReduce;
+            let is_ring = context.settings().exchange == GradientExchange::Ring;
             let node = if is_ring { self.previous_in_ring(me) } else { Settings::SERVER_NODE };
             if is_ring {
                 let (generation, hop) = (self.membership_generation, step.merged_chunk_count);
@@ -389,7 +392,7 @@ impl Worker {
             });
         }
         if self.has_unfinished_work() {
-            context.set_timer(Timer::ResendTimeout, context.settings().resend_interval());
+            context.set_timer(Timer::Resend, context.settings().resend_interval());
         }
     }
 
@@ -421,7 +424,7 @@ pub(super) fn reject_if_corrupt(
     });
     context.concerns(&from);
     if verifies {
-        context.report_fact(Fact::Finds { node: from, step });
+        context.report_fact(Fact::DetectsCorruption { node: from, step });
     }
     verifies
 }

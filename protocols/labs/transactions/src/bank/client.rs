@@ -1,7 +1,7 @@
 //! The bank's clients, built on [`sim::client`]. A request is always retried at the server that it was first
 //! sent to, because only that server knows whether it has already been executed.
 
-use super::names::{recorded_request_to_display_text, response_display_text};
+use super::phrases::{operation_label, request_phrase};
 use super::refusals::RequestNumbers;
 use super::{Account, BankResponse, Coins};
 use sim::client::{ClientTimers, RequestPacing};
@@ -12,17 +12,14 @@ use std::marker::PhantomData;
 /// The events that clients record in the trace.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, sim::Fact)]
 pub enum ClientFact {
-    #[says("client {me} asks {node} to {}", recorded_request_to_display_text(text))]
-    Asked { text: Arc<str>, node: ActorId },
-    #[says("client {me} retries, asking {node} to {}", recorded_request_to_display_text(text))]
+    #[says("client {me} asks {node} to {}", request_phrase(text))]
+    RequestSent { text: Arc<str>, node: ActorId },
+    #[says("client {me} retries, asking {node} to {}", request_phrase(text))]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("client {me} receives “{}” from {node} in response to its request to {}", response_display_text(answer).replace('“', "‘").replace('”', "’"), recorded_request_to_display_text(text))]
+    #[says("client {me} receives “{}” from {node} in response to its request to {}", answer.replace('“', "‘").replace('”', "’"), request_phrase(text))]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str>, node: ActorId },
-    #[says(
-        "client {me} gives up on its request to {}, without learning the outcome",
-        recorded_request_to_display_text(text)
-    )]
+    ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId },
+    #[says("client {me} gives up on its request to {}, without learning the outcome", request_phrase(text))]
     #[matters]
     GaveUp { text: Arc<str> },
 }
@@ -110,9 +107,9 @@ impl<B: Bank> Requests for BankCustomer<B> {
         self.first_number = None;
         let ask = &request.ask;
         let node = request.node.unwrap_or_else(|| B::server(context.settings(), context.me()));
-        let label = B::NAMES.reword(&ask.label()).into_owned();
+        let label = operation_label(&ask.label());
         let id = context.invoke_operation(ask.kind(), "", B::input(ask), label);
-        context.report_fact(B::FACT(ClientFact::Asked { text: ask.label().into(), node }));
+        context.report_fact(B::FACT(ClientFact::RequestSent { text: ask.label().into(), node }));
         (id, node)
     }
 
@@ -163,7 +160,7 @@ impl<B: Bank> Requests for BankCustomer<B> {
         let numbers = client.memory.first_number.unwrap_or(number)..=number;
         client.memory.last_refused = (outcome == OperationOutcome::Failed).then_some(numbers);
         let (text, answer) = (open.request.ask.label().into(), answer.detail().into());
-        context.report_fact(B::FACT(ClientFact::Answered { text, answer, node: from }));
+        context.report_fact(B::FACT(ClientFact::ResponseReceived { text, answer, node: from }));
         client.complete_request(open.id, outcome, output, from, context);
     }
 }

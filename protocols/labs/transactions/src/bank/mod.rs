@@ -4,6 +4,7 @@
 pub(crate) mod client;
 pub(crate) mod deadline_timer;
 pub(crate) mod names;
+pub(crate) mod phrases;
 pub(crate) mod refusals;
 pub(crate) mod response;
 pub(crate) mod views_and_metrics;

@@ -11,11 +11,11 @@ pub enum BankResponse {
     Succeeded,
     /// The result of an audit: the balance of each account.
     #[says("total {}", total_balance(it))]
-    #[detail("{} in all: {}", total_balance(it), format_balances(it))]
+    #[detail("total {} ({})", total_balance(it), format_balances(it))]
     Balances(Arc<[(Account, Coins)]>),
     /// The request failed definitively and will never take effect.
     #[says("{}", it.label())]
-    #[detail("no, {}", it.detail())]
+    #[detail("{} because {}", it.outcome(), it.detail())]
     Refused(RejectionReason),
     /// The server has restarted and has no record of this request. `life` is its new incarnation number (how many times it has
     /// started), with which the client may resend the request.
@@ -29,49 +29,43 @@ pub enum BankResponse {
 pub enum RejectionReason {
     /// The account has insufficient funds.
     #[says("low balance")]
-    #[detail("not enough in {it}")]
+    #[detail("account “{it}” has insufficient funds")]
     NotEnough(Account),
     /// Another transaction has locked the account, and this transaction is not allowed to wait for it.
     #[says("lock conflict")]
-    #[detail("{it} is locked")]
+    #[detail("account “{it}” is locked")]
     Held(Account),
     /// A participant did not respond before the deadline.
     #[says("timed out")]
-    #[detail("it took too long")]
+    #[detail("the deadline passed")]
     #[named("late")]
     TimedOut,
     /// This participant has no record of the transaction, because it crashed or timed out.
     #[says("aborted")]
-    #[detail("{it} has forgotten it")]
+    #[detail("participant {it} no longer had a record of the transaction")]
     Forgotten(ActorId),
     #[says("no such account")]
-    #[detail("there is no account {it}")]
+    #[detail("account “{it}” does not exist")]
     NoAccount(Account),
     #[says("sold out")]
-    #[detail("{it} is sold out")]
+    #[detail("the “{it}” show is sold out")]
     SoldOut(&'static str),
     #[says("no such show")]
-    #[detail("there is no show {it}")]
+    #[detail("there is no “{it}” show")]
     NoShow(&'static str),
     /// A saga's deadline passed, so its completed steps were undone (compensated). A participant also gives this reason for a
     /// step whose compensation arrived first.
     #[says("cancelled")]
-    #[detail("it took too long")]
+    #[detail("the deadline passed")]
     Cancelled,
 }
 
-impl BankResponse {
-    /// Describes the response for display. It rewords the text of `detail()`, which cannot change because recorded runs are
-    /// verified by a hash that includes it.
-    pub(crate) fn describe(&self) -> String {
-        super::names::response_display_text(&self.detail())
-    }
-}
-
 impl RejectionReason {
-    /// The reason as a clause: "account rent is locked".
-    pub(crate) fn describe(&self) -> String {
-        super::names::response_display_text(&self.detail())
+    fn outcome(self) -> &'static str {
+        match self {
+            Self::NotEnough(_) | Self::NoAccount(_) | Self::SoldOut(_) | Self::NoShow(_) => "rejected",
+            Self::Held(_) | Self::TimedOut | Self::Forgotten(_) | Self::Cancelled => "aborted",
+        }
     }
 }
 

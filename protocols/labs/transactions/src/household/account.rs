@@ -95,9 +95,8 @@ pub fn format_account(account: Account, entries: &[LedgerEntry]) -> String {
 }
 
 /// Returns the response text for a withdrawal that was declined because the household (pair of accounts) has only `balance`.
-/// Users see a reworded version. This text must not change, because recorded runs are verified by a hash that includes it.
 pub fn insufficient_funds_text(balance: Coins) -> String {
-    format!("no, there are only {balance} coins in both accounts together")
+    format!("declined because the household's balance is only {balance}")
 }
 
 #[cfg(test)]

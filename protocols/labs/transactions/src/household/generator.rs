@@ -126,7 +126,7 @@ impl HouseholdWorkload {
     }
 }
 
-/// Returns the user command that would repeat a recorded transaction, such as `add c1 ann 20`.
+/// Returns the user command that would repeat a recorded transaction, such as `deposit c1 ann 20`.
 pub fn to_user_command(operation: &OperationRecord) -> Option<String> {
     let (verb, words) = TransactionRequest::command_from_history_ops(&operation.input)?;
     Some(format!("{verb} {} {words}", operation.client))

@@ -83,23 +83,27 @@ impl TransactionRequest {
     pub fn parse(verb: &str, args: &[Arc<str>]) -> Result<Self, String> {
         let written = args.join(" ");
         let args = written.replace('→', " ").replace("->", " ");
-        if args != written && verb != "pay" {
+        if args != written && verb != "transfer" {
             return Err("an arrow is only valid in a transfer. Use “transfer c1 ann→bob 20”".to_owned());
         }
         let args: Vec<&str> = args.split_whitespace().collect();
         match (verb, &args[..]) {
             ("read", [account]) => Ok(Self::read_household(Account::parse(account)?)),
             ("read", _) => Err("read needs one account, as in “read c1 ann”".to_owned()),
-            ("add", [account, amount]) => Ok(Self::deposit(Account::parse(account)?, parse_coins(amount)?)),
-            ("add", _) => Err("deposit needs an account and an amount, as in “deposit c1 ann 20”".to_owned()),
-            ("pay", [from, to, amount]) => {
+            ("deposit", [account, amount]) => {
+                Ok(Self::deposit(Account::parse(account)?, parse_coins(amount)?))
+            }
+            ("deposit", _) => {
+                Err("deposit needs an account and an amount, as in “deposit c1 ann 20”".to_owned())
+            }
+            ("transfer", [from, to, amount]) => {
                 let (from, to) = (Account::parse(from)?, Account::parse(to)?);
                 if from == to {
                     return Err(format!("cannot transfer from account “{from}” to itself"));
                 }
                 Ok(Self::transfer(from, to, parse_coins(amount)?))
             }
-            ("pay", _) => {
+            ("transfer", _) => {
                 Err("transfer needs two accounts and an amount, as in “transfer c1 ann→bob 20”".to_owned())
             }
             (_, [accounts @ .., amount]) if !accounts.is_empty() => {
@@ -145,7 +149,7 @@ impl TransactionRequest {
     }
 
     /// Recovers the user command for a transaction from its operations in the history, as written by
-    /// [`TransactionRequest::to_history_ops`]. Returns the verb and its arguments, such as `("add", "ann 20")`. The caller must
+    /// [`TransactionRequest::to_history_ops`]. Returns the verb and its arguments, such as `("deposit", "ann 20")`. The caller must
     /// insert the client's name between them.
     pub fn command_from_history_ops(steps: &[Value]) -> Option<(&'static str, String)> {
         let of = |step: &Value| match step {
@@ -161,10 +165,10 @@ impl TransactionRequest {
         let booked: Vec<(&str, i64)> = booked.collect();
         match &booked[..] {
             [] => Some(("read", steps.first()?.get(1)?.clone())),
-            [(account, amount @ 1..)] => Some(("add", format!("{account} {amount}"))),
-            [(from, amount), (to, 1..)] => Some(("pay", format!("{from}→{to} {}", -amount))),
+            [(account, amount @ 1..)] => Some(("deposit", format!("{account} {amount}"))),
+            [(from, amount), (to, 1..)] => Some(("transfer", format!("{from}→{to} {}", -amount))),
             [(_, amount), ..] => {
-                Some(("take", format!("{} {}", join_with(booked.iter().map(|it| it.0), " "), -amount)))
+                Some(("withdraw", format!("{} {}", join_with(booked.iter().map(|it| it.0), " "), -amount)))
             }
         }
     }
@@ -195,11 +199,11 @@ mod tests {
     fn commands_round_trip_through_history_steps() {
         for (verb, words) in [
             ("read", "ann"),
-            ("take", "ann 60"),
-            ("add", "bob 20"),
-            ("take", "bob cleo 5"),
-            ("pay", "ann→bob 20"),
-            ("pay", "eva→ann2 1"),
+            ("withdraw", "ann 60"),
+            ("deposit", "bob 20"),
+            ("withdraw", "bob cleo 5"),
+            ("transfer", "ann→bob 20"),
+            ("transfer", "eva→ann2 1"),
         ] {
             let read = order(verb, words).unwrap();
             let steps = read.to_history_ops(&"milk".into(), None);
@@ -218,18 +222,18 @@ mod tests {
             ("read", ""),
             ("read", "ann bob"),
             ("read", "nobody"),
-            ("add", "ann"),
-            ("add", "ann bob 20"),
-            ("take", ""),
-            ("take", "60"),
-            ("take", "ann"),
-            ("take", "ann ann 60"),
-            ("take", "ann much"),
-            ("take", "ann→bob 20"),
-            ("add", "ann->20"),
-            ("pay", "ann 20"),
-            ("pay", "ann→ann 20"),
-            ("pay", "ann→bob -20"),
+            ("deposit", "ann"),
+            ("deposit", "ann bob 20"),
+            ("withdraw", ""),
+            ("withdraw", "60"),
+            ("withdraw", "ann"),
+            ("withdraw", "ann ann 60"),
+            ("withdraw", "ann much"),
+            ("withdraw", "ann→bob 20"),
+            ("deposit", "ann->20"),
+            ("transfer", "ann 20"),
+            ("transfer", "ann→ann 20"),
+            ("transfer", "ann→bob -20"),
         ] {
             assert!(order(verb, words).is_err(), "{verb} {words}");
         }

@@ -8,8 +8,7 @@ const MAX_PURCHASE_WORDS: u64 = 64;
 
 /// Returns the name, such as `T2`, of the transaction that makes `purchase`, such as `rice`.
 ///
-/// Messages and facts identify a transaction by its purchase, which cannot change because the hashes of recorded runs include
-/// it. Any other text is returned unchanged.
+/// Messages and facts identify a transaction by its purchase. Any other text is returned unchanged.
 pub(crate) fn transaction_name(purchase: &str) -> String {
     transaction_number(purchase).map_or_else(|| purchase.to_owned(), |number| format!("T{number}"))
 }

@@ -2,8 +2,8 @@
 
 use super::message::WorkerResponse::{Done, New, NotEnough};
 use super::{Context, Fact, Message, Percolator, Settings, Timer};
+use crate::bank::phrases::operation_label;
 use crate::bank::{self, ClientFact};
-use crate::household::names::operation_label;
 use crate::household::{HouseholdWorkload, TransactionRequest, transaction_name};
 use sim::client::strip_target_node_argument;
 use sim::prelude::*;
@@ -53,7 +53,7 @@ impl Requests for HouseholdClient {
         self.target_worker_incarnation = self.incarnation_by_worker.get(&node).copied().unwrap_or(1);
         let (text, steps) = (request.ask.to_string(), request.ask.to_history_ops(&self.workload.what, None));
         let id = context.invoke_operation("txn", "", steps, operation_label(&text));
-        context.report_fact(Fact::Client(ClientFact::Asked { text: text.into(), node }));
+        context.report_fact(Fact::Client(ClientFact::RequestSent { text: text.into(), node }));
         (id, node)
     }
 
@@ -86,7 +86,7 @@ impl Requests for HouseholdClient {
     fn on_message(client: &mut Client<Self>, from: ActorId, message: Message, context: &mut Context<'_>) {
         let (number, answer) = match message {
             Message::Reply { number, answer } => (number, answer),
-            Message::Back { life } => return client.memory.record_incarnation(from, life),
+            Message::Restarted { life } => return client.memory.record_incarnation(from, life),
             _ => return,
         };
         let Some(open) = client.take_request_for_response(number, context) else { return };
@@ -110,7 +110,7 @@ impl Requests for HouseholdClient {
             conflict => (OperationOutcome::Failed, (vec![conflict.detail().to_value()], conflict.detail())),
         };
         let (text, answer) = (order.to_string().into(), response.into());
-        context.report_fact(Fact::Client(ClientFact::Answered { text, answer, node: from }));
+        context.report_fact(Fact::Client(ClientFact::ResponseReceived { text, answer, node: from }));
         client.complete_request(open.id, outcome, output, from, context);
     }
 }

@@ -2,7 +2,7 @@
 //! lesson conditions all read them.
 
 use super::{AbortReason, Timestamp};
-use crate::bank::names::recorded_request_to_display_text;
+use crate::bank::phrases::request_phrase;
 use crate::bank::{ClientFact, Coins};
 use crate::household::{Account, transaction_name};
 use sim::prelude::*;
@@ -17,17 +17,17 @@ pub(super) const SHARD_ROLE: Role = Role::new(RoleCategory::Follower, "shard", 0
 pub enum Fact {
     #[says("timestamp oracle {me} starts issuing timestamps from {above}")]
     #[role(ORACLE_ROLE)]
-    Tells { above: Timestamp },
+    OracleStarted { above: Timestamp },
     #[says("worker {me} {}", if *life > 1 { "restarts with no memory of its earlier transactions" } else { "starts" })]
     #[role(WORKER_ROLE)]
-    Runs { life: u32 },
+    WorkerStarted { life: u32 },
     #[says("shard {me} starts{}", locked_accounts_suffix(*locked))]
     #[role(SHARD_ROLE)]
-    Keeps { locked: u64 },
+    ShardStarted { locked: u64 },
 
     #[says(
         "worker {me} begins transaction {what} at timestamp {start}, to {}",
-        recorded_request_to_display_text(text), what = transaction_name(what))]
+        request_phrase(text), what = transaction_name(what))]
     #[values(what, start, text)]
     Begins { what: Arc<str>, start: Timestamp, text: Arc<str> },
     /// The transaction named `what` must wait to read `account`, which the transaction named `holder` has locked. `holder` may
@@ -41,30 +41,30 @@ pub enum Fact {
         "shard {me} ignores the lock of transaction {holder} and returns the previous version of \
          account “{account}”", holder = transaction_name(holder))]
     #[matters]
-    PassesBy { account: Account, holder: Arc<str> },
+    LockIgnored { account: Account, holder: Arc<str> },
     /// A reader found `account` still locked by the transaction named `holder`, which has already committed. It asks the shard to
     /// commit that write (roll it forward).
     #[says(
         "worker {me} finds that transaction {holder} committed and rolls forward its lock on \
          account “{account}”", holder = transaction_name(holder))]
     #[matters]
-    Finishes { account: Account, holder: Arc<str> },
+    RollsForward { account: Account, holder: Arc<str> },
     #[says(
         "worker {me} finds that transaction {holder} was aborted and rolls back its lock on account \
          “{account}”", holder = transaction_name(holder))]
     #[matters]
     Clears { account: Account, holder: Arc<str> },
     #[says("worker {me} declines transaction {what} because the household's balance is only {left}", what = transaction_name(what))]
-    TooLittle { what: Arc<str>, left: Coins },
+    InsufficientFunds { what: Arc<str>, left: Coins },
     /// A worker committed the transaction named `what`, by committing its primary lock. `start` is its start timestamp and `at`
     /// is its commit timestamp.
     #[says("worker {me} commits transaction {what} with start timestamp {start} and commit timestamp {at}", what = transaction_name(what))]
     #[matters]
     Done { what: Arc<str>, start: Timestamp, at: Timestamp },
-    #[says("worker {me} aborts its attempt at transaction {what} because {}", why.describe(), what = transaction_name(what))]
+    #[says("worker {me} aborts its attempt at transaction {what} because {}", why.to_string(), what = transaction_name(what))]
     #[values(what, why.to_string())]
     #[matters]
-    Anew { what: Arc<str>, why: AbortReason },
+    AttemptAborted { what: Arc<str>, why: AbortReason },
 
     #[says("shard {me} prewrites and locks account “{account}” for transaction {what}", what = transaction_name(what))]
     Locks { account: Account, what: Arc<str>, start: Timestamp, holds: Coins },

@@ -2,8 +2,8 @@
 
 use sim::prelude::figures::*;
 
-const COMMIT_MODE_CURVE_NAMES: &[&str] = &["one after the other", "all at once"];
-const COMMIT_MODE_SETTING_BY_CURVE: [&str; 2] = ["pace=one-by-one", "pace=together"];
+const COMMIT_MODE_CURVE_NAMES: &[&str] = &["sequential", "parallel"];
+const COMMIT_MODE_SETTING_BY_CURVE: [&str; 2] = ["commit_mode=sequential", "commit_mode=parallel"];
 /// The largest number of accounts that one transaction writes in the "Round trips per commit" figure, and so the end of its
 /// x-axis.
 const MAX_ACCOUNTS_WRITTEN: u32 = 6;
@@ -39,9 +39,9 @@ fn measure_commit_round_trips(part_index: u32) -> Vec<CurvePoint> {
     let accounts = part_index % MAX_ACCOUNTS_WRITTEN + 1;
     let names = ["ann", "bob", "cleo", "dan", "eva", "finn"];
     let trace = Experiment::new(&super::LAB)
-        .set("load=off latency_min=10ms latency_max=10ms sync_min=0s sync_max=0s work=0s resend=1s")
+        .set("load=off latency_min=10ms latency_max=10ms sync_min=0s sync_max=0s processing_time=0s resend_interval=1s")
         .set(COMMIT_MODE_SETTING_BY_CURVE[curve])
-        .command(&format!("1s take c1 {} 10", names[..accounts as usize].join(" ")))
+        .command(&format!("1s withdraw c1 {} 10", names[..accounts as usize].join(" ")))
         .run(Span::secs(3));
     let latencies = trace.timeline.operations.iter().filter(|it| it.is_ok()).filter_map(|it| it.latency());
     // Subtract the client's round trip to the worker and the transaction's reads, which are not part of the

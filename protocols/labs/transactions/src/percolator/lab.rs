@@ -23,14 +23,18 @@ pub(super) const ABOUT: LabDescription = LabDescription {
 
 pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     CommandSpec::request(
-        "take",
+        "withdraw",
         "withdraw c1 ann 60 [to n2]",
         "The client withdraws money from an account if the household's two accounts cover the amount. \
          Add “to n2” to choose the worker.",
     ),
-    CommandSpec::request("add", "deposit c1 ann 20 [to n2]", "The client deposits money into an account."),
     CommandSpec::request(
-        "pay",
+        "deposit",
+        "deposit c1 ann 20 [to n2]",
+        "The client deposits money into an account.",
+    ),
+    CommandSpec::request(
+        "transfer",
         "transfer c1 ann→bob 20 [to n2]",
         "The client transfers money between two accounts.",
     ),
@@ -52,12 +56,12 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let always = |guarantee| GuaranteeClaim::always(guarantee, faults);
     let mut claims = Vec::new();
     if settings.isolation == Isolation::Serializable {
-        if settings.looks == ReadMode::Fresh {
+        if settings.read_mode == ReadMode::Fresh {
             claims.push(always("strict-serializable"));
         }
-        claims.extend(["serializable", Invariant::NoHouseholdOverdrawn.name()].map(always));
+        claims.extend(["serializable", Invariant::NoOverdraft.name()].map(always));
     }
-    claims.extend(["snapshot-isolation", Invariant::Atomicity.name()].map(always));
+    claims.extend(["snapshot-isolation", Invariant::Atomic.name()].map(always));
     if settings.timeouts_allow_progress() {
         claims.push(GuaranteeClaim::liveness(settings.recovery_time_bound(), false, faults));
     }
@@ -102,7 +106,7 @@ mod tests {
             claimed_guarantees(&Settings::read(&parameters))[0].guarantee
         };
         assert_eq!(claimed(&[]), "strict-serializable");
-        assert_eq!(claimed(&["looks=stale"]), "serializable");
+        assert_eq!(claimed(&["read_mode=stale"]), "serializable");
         assert_eq!(claimed(&["isolation=snapshot"]), "snapshot-isolation");
     }
 }

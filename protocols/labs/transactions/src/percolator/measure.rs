@@ -12,15 +12,15 @@ sim::measures! {
     let (answers, refused) = views_and_metrics::stats_and_reject_percent(trace, end);
 
     /// Responses per second, including rejections.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// Share of responses that were rejections.
-    refused in "%" = refused;
+    rejected in "%" = refused;
     /// Transaction attempts that aborted, per 100 responses.
-    anew = percent(count_facts!(trace, Fact::Anew { .. }), answers.success_count());
+    aborts = percent(count_facts!(trace, Fact::AttemptAborted { .. }), answers.success_count());
     /// Number of leftover locks that readers rolled forward or back.
-    left_behind = count_facts!(trace, Fact::Finishes { .. } | Fact::Clears { .. });
+    locks_resolved = count_facts!(trace, Fact::RollsForward { .. } | Fact::Clears { .. });
     /// 1 if any household was overdrawn during the run, otherwise 0.
-    overdrawn = f64::from(trace.violations.iter().any(|it| it.invariant == Invariant::NoHouseholdOverdrawn.place()));
+    overdrawn = f64::from(trace.violations.iter().any(|it| it.invariant == Invariant::NoOverdraft.place()));
     /// Median time from request to response.
     latency_p50 in "ms" = answers.latency_percentile_ms(50);
     /// 99th percentile of the time from request to response.

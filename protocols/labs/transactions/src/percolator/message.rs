@@ -21,7 +21,7 @@ pub enum WorkerResponse {
     #[detail("{}", insufficient_funds_text(*left))]
     NotEnough { left: Coins, seen: Arc<[(Account, LedgerEntries)]> },
     #[says("conflict")]
-    #[detail("no, it was tried as often as it may be, and the last time {why}")]
+    #[detail("the last attempt failed because {}", why.in_retrospect())]
     Beaten { why: AbortReason },
     /// The request was addressed to an earlier incarnation of the worker, which may have executed it, so its outcome is unknown.
     /// `life` is the worker's current incarnation number.
@@ -34,28 +34,33 @@ pub enum WorkerResponse {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Display)]
 pub enum AbortReason {
     /// A write-write conflict: the account has a write record later than the start timestamp.
-    #[display("somebody has written there since it began")]
+    #[display("a concurrent transaction wrote to the same account")]
     WriteConflict,
     /// Another transaction holds the account's lock.
-    #[display("somebody else is at it")]
+    #[display("another transaction holds the lock")]
     LockConflict,
     /// Another transaction presumed that the worker had crashed, and rolled the attempt back.
-    #[display("it was taken for dead, and rolled back")]
+    #[display("another transaction presumed that the worker had crashed and rolled the attempt back")]
     RolledBackByReader,
     /// Committing could make the history non-serializable.
-    #[display("it and others would each have missed what the next one wrote")]
+    #[display("committing could violate serializability")]
     NotSerializable,
     /// The oracle cannot check for conflicts, because it has restarted or discarded commits since the
     /// transaction began.
-    #[display("the oracle no longer knows what has committed since it began")]
+    #[display("the oracle no longer has enough commit history to check for conflicts")]
     TooOldToCertify,
 }
 
 impl AbortReason {
-    /// Returns the abort reason as a clause for users, to follow "because". It rewords the `Display` text, which cannot change
-    /// because recorded runs are verified by a hash that includes it.
-    pub(super) fn describe(self) -> String {
-        crate::bank::names::response_display_text(&self.to_string())
+    /// The reason in the past tense, for a transaction that has been abandoned.
+    fn in_retrospect(self) -> &'static str {
+        match self {
+            Self::WriteConflict => "a concurrent transaction wrote to the same account",
+            Self::LockConflict => "another transaction held the lock",
+            Self::RolledBackByReader => "another transaction rolled it back",
+            Self::NotSerializable => "committing could have violated serializability",
+            Self::TooOldToCertify => "the oracle no longer had enough commit history to check for conflicts",
+        }
     }
 }
 
@@ -81,41 +86,47 @@ pub enum Message {
     #[asks]
     Request { number: u64, life: u32, what: Arc<str>, order: TransactionRequest },
     #[says("{}", answer.label())]
-    #[detail("response to request {number}: {}", crate::bank::names::response_display_text(&answer.detail()))]
+    #[detail("response to request {number}: {}", answer.detail())]
     Reply { number: u64, answer: WorkerResponse },
     /// A worker tells every client that it has restarted. `life` is its new incarnation number. The message is not resent, so a
     /// client that misses it finds out when the worker refuses its next transaction that writes.
     #[says("restarted")]
     #[detail("the worker has restarted and has no memory of earlier requests")]
-    Back { life: u32 },
+    Restarted { life: u32 },
 
     /// Asks the oracle for a start timestamp for the transaction attempt whose ID is `ticket`.
     #[says("get timestamp")]
     #[detail("requests a start timestamp")]
     #[asks]
-    Begin { ticket: u64 },
+    GetStartTs { ticket: u64 },
     #[says("timestamp {at}")]
     #[detail("the start timestamp is {at}")]
-    Began { ticket: u64, at: Timestamp },
+    StartTs { ticket: u64, at: Timestamp },
     /// Asks the oracle for a commit timestamp for the transaction attempt with ID `ticket`. Under serializable isolation, `looks`
     /// is its read set and `wrote` is its write set. Under snapshot isolation, both are empty.
     #[says("get commit time")]
     #[detail("requests a commit timestamp for transaction {what}, which started at timestamp {start}", what = transaction_name(what))]
     #[asks]
-    End { ticket: u64, what: Arc<str>, start: Timestamp, looks: Arc<[Account]>, wrote: Arc<[Account]> },
+    GetCommitTs {
+        ticket: u64,
+        what: Arc<str>,
+        start: Timestamp,
+        looks: Arc<[Account]>,
+        wrote: Arc<[Account]>,
+    },
     #[says("{}", at.map_or_else(|_| "rejected".to_owned(), |at| format!("timestamp {at}")))]
     #[detail(
         "{}",
         at.map_or_else(|_| "the transaction may not commit".to_owned(), |at| format!("the commit timestamp is {at}"))
     )]
-    Ended { ticket: u64, at: Result<Timestamp, AbortReason> },
+    CommitTs { ticket: u64, at: Result<Timestamp, AbortReason> },
 
     #[says("read {account}")]
     #[detail("read account “{account}” as of timestamp {start}")]
     #[asks]
     Read { ticket: u64, start: Timestamp, account: Account },
     #[says("{}", if cell.is_empty() { format!("{account} unchanged") } else { format_account(*account, &with_transaction_names(cell)) })]
-    Found { ticket: u64, account: Account, cell: LedgerEntries },
+    ReadResult { ticket: u64, account: Account, cell: LedgerEntries },
     /// A shard cannot serve a read yet, because `account` is locked by a transaction that may commit before the reader's
     /// snapshot. The other fields describe that transaction: `what` is its name, `by` is its start timestamp, and `primary` is
     /// the account with its primary lock. `ticket` identifies the reader's attempt.
@@ -130,13 +141,13 @@ pub enum Message {
     #[says("prewrite {account}")]
     #[detail("prewrite {} at timestamp {start}, with the primary lock on account “{primary}”", format_account(*account, &with_transaction_names(cell)))]
     #[asks]
-    Lock { ticket: u64, start: Timestamp, primary: Account, account: Account, cell: LedgerEntries },
+    Prewrite { ticket: u64, start: Timestamp, primary: Account, account: Account, cell: LedgerEntries },
     #[says("{}", if refused.is_none() { "prewritten" } else { "conflict" })]
     #[detail(
         "the prewrite of account “{account}” {}",
-        refused.map_or_else(|| "succeeded".to_owned(), |why| format!("failed because {}", why.describe()))
+        refused.map_or_else(|| "succeeded".to_owned(), |why| format!("failed because {}", why.to_string()))
     )]
-    Locked { ticket: u64, account: Account, refused: Option<AbortReason> },
+    PrewriteResult { ticket: u64, account: Account, refused: Option<AbortReason> },
     #[says("commit {account}")]
     #[detail("commit the prewrite of account “{account}” (start timestamp {start}) at timestamp {at}")]
     #[asks]
@@ -155,14 +166,14 @@ pub enum Message {
         "asks for the status of transaction {what} (start timestamp {of}), which has locked account \
          “{account}”", what = transaction_name(what))]
     #[asks]
-    Ask { ticket: u64, account: Account, what: Arc<str>, of: Timestamp, primary: Account },
+    CheckStatus { ticket: u64, account: Account, what: Arc<str>, of: Timestamp, primary: Account },
     #[says("{}", if matches!(fate, TransactionStatus::Committed(_)) { "committed".to_owned() } else { fate.to_string() })]
     #[detail("transaction {what} is {fate}", what = transaction_name(what))]
-    Told { ticket: u64, account: Account, what: Arc<str>, of: Timestamp, fate: TransactionStatus },
+    Status { ticket: u64, account: Account, what: Arc<str>, of: Timestamp, fate: TransactionStatus },
     /// Resolves the lock on `account` held by the transaction with start timestamp `of`: commits it or rolls it back, according
     /// to the status in `fate`.
     #[says("{}", if matches!(fate, TransactionStatus::Committed(_)) { "roll forward" } else { "roll back" })]
     #[detail("resolve the lock on account “{account}”, because transaction {what} is {fate}", what = transaction_name(what))]
     #[asks]
-    Settle { account: Account, what: Arc<str>, of: Timestamp, fate: TransactionStatus },
+    ResolveLock { account: Account, what: Arc<str>, of: Timestamp, fate: TransactionStatus },
 }

@@ -103,14 +103,10 @@ impl Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// A worker resends a request, or retries a transaction after its backoff.
-    #[named("again")]
-    ResendOrEndBackoff,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Resend,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(

@@ -35,7 +35,7 @@ pub struct Monitor {
 
 impl sim::Monitor<Percolator> for Monitor {
     fn new(settings: &Settings, _parameters: &Parameters) -> Self {
-        let (layout, initial_balance) = (settings.node_layout(), settings.opening);
+        let (layout, initial_balance) = (settings.node_layout(), settings.initial_balance);
         Self { layout, initial_balance, accounts: Arc::default(), outcomes_by_start_ts: Arc::default() }
     }
 
@@ -120,7 +120,7 @@ impl Monitor {
                      {second} was rolled back on account “{other}”"
                 ),
             };
-            report.violation(Invariant::Atomicity, sentence);
+            report.violation(Invariant::Atomic, sentence);
             report.concerns(&(start, first, second, one, other));
         }
         fate.push((account, is_committed, transaction.into()));
@@ -156,7 +156,7 @@ impl Monitor {
             let sum = self.balance_visible_to_readers(one) + self.balance_visible_to_readers(other);
             if sum < Coins(0) {
                 let sentence = format!("accounts “{one}” and “{other}” have a combined balance of {sum}");
-                report.violation(Invariant::NoHouseholdOverdrawn, sentence);
+                report.violation(Invariant::NoOverdraft, sentence);
                 // In write skew, each of the two transactions wrote one of the accounts.
                 let writers = [one, other].map(|it| self.latest_visible_writer(it));
                 report.concerns(&(start, writers, one, other));
@@ -198,14 +198,14 @@ mod tests {
         let back = Fact::RollsBack { account: BOB, what: "milk".into(), start: Timestamp(1) };
         let begun = [locks(ANN, 1, 80), locks(BOB, 1, 120), commits(ANN, 1)];
         assert!(after(&[&begun[..], &[commits(BOB, 1)]].concat()).is_empty());
-        assert_eq!(after(&[&begun[..], &[back]].concat()), [Invariant::Atomicity.name()]);
+        assert_eq!(after(&[&begun[..], &[back]].concat()), [Invariant::Atomic.name()]);
     }
 
     #[test]
     fn a_household_may_spend_only_its_combined_balance() {
         let taken = |ann, bob| [locks(ANN, 1, ann), commits(ANN, 1), locks(BOB, 2, bob), commits(BOB, 2)];
         assert!(after(&taken(-60, 60)).is_empty());
-        assert_eq!(after(&taken(-60, 50)), [Invariant::NoHouseholdOverdrawn.name()]);
+        assert_eq!(after(&taken(-60, 50)), [Invariant::NoOverdraft.name()]);
         let moved = [locks(BOB, 1, 190), locks(ANN, 1, -90), commits(ANN, 1)];
         assert!(after(&moved).is_empty(), "bob has it, though his shard has not heard of it yet");
     }

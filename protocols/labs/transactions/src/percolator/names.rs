@@ -1,7 +1,6 @@
-//! Titles and aliases for the IDs of this lab.
+//! The titles of the IDs of this lab.
 
-use crate::bank::names::FAILURE_DISPLAY_TEXTS;
-use crate::household::names::{ACCOUNT_FIELD_NAMES, HOUSEHOLD_DISPLAY_NAMES, OPERATION_LABELS};
+use crate::household::names::{ACCOUNT_FIELD_NAMES, HOUSEHOLD_DISPLAY_NAMES};
 use crate::names::{concat_name_tables, total_name_count};
 use sim::names::Name;
 
@@ -13,8 +12,6 @@ const DISPLAY_NAME_TABLES: &[&[Name]] = &[
     crate::bank::names::TRANSACTION_DISPLAY_NAMES,
     HOUSEHOLD_DISPLAY_NAMES,
     ACCOUNT_FIELD_NAMES,
-    FAILURE_DISPLAY_TEXTS,
-    OPERATION_LABELS,
 ];
 
 const LAB_DISPLAY_NAMES: &[Name] = &[
@@ -24,91 +21,72 @@ const LAB_DISPLAY_NAMES: &[Name] = &[
         .with_real_world_equivalent("PostgreSQL: default_transaction_isolation"),
     Name::choice("isolation=serializable", "Serializable"),
     Name::choice("isolation=snapshot", "Snapshot isolation"),
-    Name::setting("looks", "Read mode").with_alias("read_mode"),
-    Name::choice("looks=fresh", "Fresh reads"),
-    Name::choice("looks=stale", "Stale reads"),
-    Name::setting("stale_for", "Maximum staleness")
-        .with_alias("max_staleness")
+    Name::setting("read_mode", "Read mode"),
+    Name::choice("read_mode=fresh", "Fresh reads"),
+    Name::choice("read_mode=stale", "Stale reads"),
+    Name::setting("max_staleness", "Maximum staleness")
         .with_real_world_equivalent("TiDB: tidb_read_staleness"),
-    Name::setting("pace", "Commit mode").with_alias("commit_mode"),
-    Name::choice("pace=together", "Parallel").with_alias("parallel"),
-    Name::choice("pace=one-by-one", "Sequential").with_alias("sequential"),
-    Name::setting("patience", "Lock TTL")
-        .with_alias("lock_ttl")
-        .with_real_world_equivalent("TiKV: lock_ttl in a prewrite request"),
-    Name::setting("resend", "Worker resend interval").with_alias("resend_interval"),
-    Name::setting("tries", "Attempts per transaction")
-        .with_alias("max_attempts")
+    Name::setting("commit_mode", "Commit mode"),
+    Name::choice("commit_mode=parallel", "Parallel"),
+    Name::choice("commit_mode=sequential", "Sequential"),
+    Name::setting("lock_ttl", "Lock TTL").with_real_world_equivalent("TiKV: lock_ttl in a prewrite request"),
+    Name::setting("resend_interval", "Worker resend interval"),
+    Name::setting("max_attempts", "Attempts per transaction")
         .with_real_world_equivalent("TiDB: tidb_retry_limit, which excludes the first attempt"),
     Name::pothole("no_rollback_record", "With rollback records", "Without rollback records"),
-    Name::pothole("oracle_goes_back", "Monotonic timestamps", "Reissued timestamps")
-        .with_alias("timestamp_regression"),
+    Name::pothole("timestamp_regression", "Monotonic timestamps", "Reissued timestamps"),
     Name::pothole("blind_retry", "Retries re-read the data", "Retries reuse old reads"),
     Name::pothole("ignore_locks", "Readers respect locks", "Readers ignore locks"),
-    Name::pothole("missed_reads", "All reads tracked", "Some reads untracked").with_alias("untracked_reads"),
-    Name::guarantee("no household is overdrawn", "No household overdrafts", "Household overdrawn")
-        .with_alias("no-overdraft"),
-    Name::coverage("a reader finishes what another left", "A reader rolls a lock forward")
-        .with_alias("roll-forward"),
-    Name::coverage("a reader rolls back what another left", "A reader rolls a lock back")
-        .with_alias("roll-back"),
-    Name::coverage("a live worker finds its lock gone", "A slow worker loses its lock")
-        .with_alias("lock-lost"),
-    Name::coverage("a transaction begins anew", "A transaction aborts and retries")
-        .with_alias("transaction-retry"),
-    Name::coverage("write skew is refused", "Write skew is prevented").with_alias("write-skew-prevented"),
-    Name::coverage("there is not enough money", "A withdrawal exceeds two accounts' combined balance")
-        .with_alias("insufficient-funds"),
-    Name::coverage("the oracle starts again", "The timestamp oracle restarts").with_alias("oracle-restart"),
-    Name::measure("anew", "Aborts per 100 requests").with_alias("aborts"),
-    Name::measure("left_behind", "Leftover locks resolved").with_alias("locks_resolved"),
+    Name::pothole("untracked_reads", "All reads tracked", "Some reads untracked"),
+    Name::guarantee("no-overdraft", "No household overdrafts", "Household overdrawn"),
+    Name::coverage("roll-forward", "A reader rolls a lock forward"),
+    Name::coverage("roll-back", "A reader rolls a lock back"),
+    Name::coverage("lock-lost", "A slow worker loses its lock"),
+    Name::coverage("transaction-retry", "A transaction aborts and retries"),
+    Name::coverage("write-skew-prevented", "Write skew is prevented"),
+    Name::coverage("insufficient-funds", "A withdrawal exceeds two accounts' combined balance"),
+    Name::coverage("oracle-restart", "The timestamp oracle restarts"),
+    Name::measure("aborts", "Aborts per 100 requests"),
+    Name::measure("locks_resolved", "Leftover locks resolved"),
     Name::measure("overdrawn", "Household overdrawn"),
-    Name::fact("tells", "Oracle started").with_alias("oracle-started"),
-    Name::fact("runs", "Worker started").with_alias("worker-started"),
-    Name::fact("keeps", "Shard started").with_alias("shard-started"),
+    Name::fact("oracle-started", "Oracle started"),
+    Name::fact("worker-started", "Worker started"),
+    Name::fact("shard-started", "Shard started"),
     Name::fact("begins", "Transaction started"),
     Name::fact("waits", "Waiting for a lock"),
-    Name::fact("passes-by", "Lock ignored").with_alias("lock-ignored"),
-    Name::fact("finishes", "Leftover lock rolled forward").with_alias("rolls-forward"),
+    Name::fact("lock-ignored", "Lock ignored"),
+    Name::fact("rolls-forward", "Leftover lock rolled forward"),
     Name::fact("clears", "Leftover lock rolled back"),
-    Name::fact("too-little", "Insufficient funds").with_alias("insufficient-funds"),
+    Name::fact("insufficient-funds", "Insufficient funds"),
     Name::fact("done", "Transaction committed"),
-    Name::fact("anew", "Attempt aborted").with_alias("attempt-aborted"),
+    Name::fact("attempt-aborted", "Attempt aborted"),
     Name::fact("locks", "Account prewritten"),
     Name::fact("commits", "Write committed"),
     Name::fact("rolls-back", "Write rolled back"),
     Name::fact("refuses", "Commit rejected"),
     Name::field("last", "Last timestamp"),
     Name::field("bound", "Timestamp limit on disk"),
-    Name::field("life", "Incarnation").with_alias("incarnation"),
+    Name::field("incarnation", "Incarnation"),
     Name::field("locked", "Locked accounts"),
     Name::message("request", "client request"),
-    Name::message("back", "restart notice").with_alias("restarted"),
-    Name::message("begin", "start timestamp request").with_alias("get-start-ts"),
-    Name::message("began", "start timestamp").with_alias("start-ts"),
-    Name::message("end", "commit timestamp request").with_alias("get-commit-ts"),
-    Name::message("ended", "commit timestamp").with_alias("commit-ts"),
+    Name::message("restarted", "restart notice"),
+    Name::message("get-start-ts", "start timestamp request"),
+    Name::message("start-ts", "start timestamp"),
+    Name::message("get-commit-ts", "commit timestamp request"),
+    Name::message("commit-ts", "commit timestamp"),
     Name::message("read", "read request"),
-    Name::message("found", "read result").with_alias("read-result"),
+    Name::message("read-result", "read result"),
     Name::message("busy", "lock conflict response"),
-    Name::message("lock", "prewrite").with_alias("prewrite"),
-    Name::message("locked", "prewrite response").with_alias("prewrite-result"),
+    Name::message("prewrite", "prewrite"),
+    Name::message("prewrite-result", "prewrite response"),
     Name::message("commit", "commit request"),
     Name::message("committed", "commit response"),
-    Name::message("ask", "transaction status request").with_alias("check-status"),
-    Name::message("told", "transaction status").with_alias("status"),
-    Name::message("settle", "lock resolution request").with_alias("resolve-lock"),
+    Name::message("check-status", "transaction status request"),
+    Name::message("status", "transaction status"),
+    Name::message("resolve-lock", "lock resolution request"),
     Name::role("oracle", "timestamp oracle"),
     Name::role("worker", "worker"),
     Name::role("shard", "shard"),
     Name::state_panel("Transactions", "Transactions"),
-    Name::timer("again", "resend").with_alias("resend"),
-    // The columns and cells of the Transactions view.
-    Name::reworded("did", "operation"),
-    Name::reworded("from", "start"),
-    Name::reworded("to", "commit"),
-    Name::reworded("{}: no", "{} (declined)"),
-    // The curves of figures.
-    Name::reworded("one after the other", "sequential"),
-    Name::reworded("all at once", "parallel"),
+    Name::timer("resend", "resend"),
 ];

@@ -49,9 +49,9 @@ impl TimestampOracle {
     /// Starts or recovers the oracle. It resumes after the timestamp limit in `store`, so that it never issues a timestamp twice.
     pub fn start(store: &DurableState, context: &mut Context<'_>) -> Self {
         let rewind =
-            if context.settings().potholes.oracle_goes_back { TIMESTAMPS_PER_RESERVATION } else { 0 };
+            if context.settings().potholes.timestamp_regression { TIMESTAMPS_PER_RESERVATION } else { 0 };
         let (limit, last) = (store.bound, Timestamp(store.bound.0.saturating_sub(rewind)));
-        context.report_fact(Fact::Tells { above: Timestamp(last.0 + 1) });
+        context.report_fact(Fact::OracleStarted { above: Timestamp(last.0 + 1) });
         if limit > Timestamp(0) {
             context.rule("timestamp", || match last < limit {
                 true => format!("restarts after timestamp {last} instead of {limit}, the limit on its disk"),
@@ -76,13 +76,13 @@ impl TimestampOracle {
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Message { from, message: Message::Begin { ticket } } => {
+            Event::Message { from, message: Message::GetStartTs { ticket } } => {
                 let at = self.issue_timestamp(context);
-                self.unsynced_writes.send_after_sync(from, Message::Began { ticket, at }, context);
+                self.unsynced_writes.send_after_sync(from, Message::StartTs { ticket, at }, context);
             }
-            Event::Message { from, message: Message::End { ticket, what, start, looks, wrote } } => {
+            Event::Message { from, message: Message::GetCommitTs { ticket, what, start, looks, wrote } } => {
                 let at = self.certify_commit((from, ticket), &what, start, looks, wrote, context);
-                self.unsynced_writes.send_after_sync(from, Message::Ended { ticket, at }, context);
+                self.unsynced_writes.send_after_sync(from, Message::CommitTs { ticket, at }, context);
             }
             Event::Synced(sync) => self.unsynced_writes.on_synced(sync),
             _ => {}

@@ -13,7 +13,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Percolator>) -> Vec<(Invaria
     if shards.count() < usize::from(cluster.settings.shards) {
         return Vec::new();
     }
-    row_violations(&rows, cluster.settings.opening)
+    row_violations(&rows, cluster.settings.initial_balance)
 }
 
 fn row_violations(rows: &SortedMap<Account, &AccountRow>, opening: Coins) -> Vec<(Invariant, String)> {
@@ -25,7 +25,7 @@ fn row_violations(rows: &SortedMap<Account, &AccountRow>, opening: Coins) -> Vec
         let sentence = format!(
             "the transaction with start timestamp {start} was rolled back on account “{account}” but committed on another"
         );
-        violations.push((Invariant::Atomicity, sentence));
+        violations.push((Invariant::Atomic, sentence));
     }
     let holds = |account: Account| {
         let Some(row) = rows.get(&account) else { return opening };
@@ -38,7 +38,7 @@ fn row_violations(rows: &SortedMap<Account, &AccountRow>, opening: Coins) -> Vec
         let sum = holds(one) + holds(other);
         if sum < Coins(0) {
             let sentence = format!("accounts “{one}” and “{other}” have a combined balance of {sum}");
-            violations.push((Invariant::NoHouseholdOverdrawn, sentence));
+            violations.push((Invariant::NoOverdraft, sentence));
         }
     }
     violations
@@ -71,12 +71,12 @@ mod tests {
     fn a_transaction_that_is_both_committed_and_rolled_back_is_found() {
         let rolled_back = |start| AccountRow { rolled_back: vec![Timestamp(start)], ..AccountRow::default() };
         assert!(found(&withdrawn(1, 10), &rolled_back(3)).is_empty());
-        assert_eq!(found(&withdrawn(1, 10), &rolled_back(1)), [Invariant::Atomicity]);
+        assert_eq!(found(&withdrawn(1, 10), &rolled_back(1)), [Invariant::Atomic]);
     }
 
     #[test]
     fn an_overdrawn_household_is_found() {
         assert!(found(&withdrawn(1, 150), &withdrawn(3, 50)).is_empty());
-        assert_eq!(found(&withdrawn(1, 150), &withdrawn(3, 51)), [Invariant::NoHouseholdOverdrawn]);
+        assert_eq!(found(&withdrawn(1, 150), &withdrawn(3, 51)), [Invariant::NoOverdraft]);
     }
 }

@@ -1,6 +1,6 @@
 //! The lab's settings, its injectable bugs, and the time bounds derived from them.
 
-use super::Invariant::{Atomicity, NoHouseholdOverdrawn};
+use super::Invariant::{Atomic, NoOverdraft};
 use crate::bank::Coins;
 use crate::household::{Account, WorkloadMix};
 use sim::lab::relation::Relation;
@@ -27,10 +27,8 @@ pub enum ReadMode {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum CommitMode {
     /// In parallel, responding as soon as the primary has committed, as TiDB does.
-    #[named("together")]
     Parallel,
     /// Sequentially, responding when all accounts have committed, as in figure 6 of the paper.
-    #[named("one-by-one")]
     Sequential,
 }
 
@@ -51,7 +49,7 @@ pub struct Settings {
     pub households: u32,
     /// Initial balance of each account. A household has two accounts and may spend their combined balance.
     #[count(100, 0..=100_000, "coins")]
-    pub opening: Coins,
+    pub initial_balance: Coins,
     /// The isolation level. “snapshot” is what Percolator and TiDB offer, and allows write skew. “serializable” also aborts
     /// transactions with dangerous read-write conflicts, as PostgreSQL's serializable level does.
     #[choice]
@@ -61,24 +59,24 @@ pub struct Settings {
     /// every commit. With “stale”, it saves a round trip by reusing a timestamp that its worker has already seen.
     #[choice]
     #[live]
-    pub looks: ReadMode,
+    pub read_mode: ReadMode,
     /// Maximum age of the timestamp that a stale read may reuse.
     #[span(1s, 1ms..=600s)]
-    pub stale_for: Span,
+    pub max_staleness: Span,
     /// How a worker contacts the shards. With “parallel”, it sends all requests at once and responds when the primary
     /// has committed, as TiDB does. With “sequential”, it handles one account at a time, as in the Percolator paper.
     #[choice]
     #[live]
-    pub pace: CommitMode,
+    pub commit_mode: CommitMode,
     /// How long a primary lock may be held before other transactions may roll its transaction back.
     #[span(500ms, 10ms..=600s)]
-    pub patience: Span,
+    pub lock_ttl: Span,
     /// How long a worker waits for a response from a shard or the oracle before it resends the request.
     #[span(100ms, 5ms..=60s)]
-    pub resend: Span,
+    pub resend_interval: Span,
     /// How many times a worker attempts a transaction before it reports a conflict to the client.
     #[count(4, 1..=100, "times")]
-    pub tries: u64,
+    pub max_attempts: u64,
     #[common(10ms)]
     pub latency_min: Span,
     #[common(20ms)]
@@ -88,17 +86,17 @@ pub struct Settings {
     #[common(8ms)]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common(500ms)]
-    pub think: Span,
+    pub think_time: Span,
     #[common]
     pub reads_share: u64,
     #[common]
     pub timeout: Span,
     #[common(5s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -110,8 +108,8 @@ pub struct Potholes {
     /// rolled back.
     #[breaks(
         "No rollback record",
-        Atomicity,
-        NoHouseholdOverdrawn,
+        Atomic,
+        NoOverdraft,
         "strict-serializable",
         "serializable",
         "snapshot-isolation"
@@ -124,17 +122,17 @@ pub struct Potholes {
         "strict-serializable",
         "serializable",
         "snapshot-isolation",
-        Atomicity,
-        NoHouseholdOverdrawn
+        Atomic,
+        NoOverdraft
     )]
-    pub oracle_goes_back: bool,
+    pub timestamp_regression: bool,
     /// After a conflict, a worker retries its writes without reading the accounts again.
     #[breaks(
         "Retry without re-reading",
         "strict-serializable",
         "serializable",
         "snapshot-isolation",
-        NoHouseholdOverdrawn
+        NoOverdraft
     )]
     pub blind_retry: bool,
     /// Readers ignore locks and read the previous version, so they can miss a transaction that commits before their
@@ -144,13 +142,13 @@ pub struct Potholes {
         "strict-serializable",
         "serializable",
         "snapshot-isolation",
-        NoHouseholdOverdrawn
+        NoOverdraft
     )]
     pub ignore_locks: bool,
     /// Read-only and declined transactions do not report their reads to the oracle, which allows the read-only anomaly
     /// (Fekete, O'Neil and O'Neil 2004).
     #[breaks("Read-only transactions are not tracked", "strict-serializable", "serializable")]
-    pub missed_reads: bool,
+    pub untracked_reads: bool,
 }
 
 /// The assignment of roles to nodes: the oracle first, then the workers, then the shards.
@@ -195,21 +193,21 @@ impl Settings {
     }
 
     pub fn workload_mix(&self) -> WorkloadMix {
-        let Self { clients, households, reads_share, opening, .. } = *self;
-        WorkloadMix { clients, households, reads_share, opening }
+        let Self { clients, households, reads_share, initial_balance, .. } = *self;
+        WorkloadMix { clients, households, reads_share, opening: initial_balance }
     }
 
     /// An estimate of the longest that a request waits in a node's queue: the time to process eight messages per client, plus
     /// four more.
     fn max_queueing_delay(&self) -> Span {
-        self.work * (4 + 8 * u64::from(self.clients))
+        self.processing_time * (4 + 8 * u64::from(self.clients))
     }
 
     /// The longest that one attempt at a transaction takes without faults. It is five round trips from the worker (start
     /// timestamp, read, prewrite, commit timestamp, commit), or seven in sequential mode, which prewrites and commits two
     /// accounts one at a time.
     fn max_attempt_duration(&self) -> Span {
-        let accounts = if self.pace == CommitMode::Sequential { 2 } else { 1 };
+        let accounts = if self.commit_mode == CommitMode::Sequential { 2 } else { 1 };
         (self.latency_max * 2 + self.sync_max + self.max_queueing_delay()) * (3 + 2 * accounts)
     }
 
@@ -217,10 +215,10 @@ impl Settings {
     /// workers' locks, retries after conflicts, and a first response that only reports a worker restart. It also allows for one
     /// sync that began during a slow-disk fault and takes 100 times as long.
     pub fn recovery_time_bound(&self) -> Span {
-        let lock_cleanup = self.patience + self.resend * 4;
-        let backoff = self.resend * (self.tries * (self.tries - 1) / 2);
-        let tries = self.max_attempt_duration() * self.tries + backoff;
-        lock_cleanup + tries + self.timeout + self.think * 2 + Span::millis(500).max(self.sync_max * 100)
+        let lock_cleanup = self.lock_ttl + self.resend_interval * 4;
+        let backoff = self.resend_interval * (self.max_attempts * (self.max_attempts - 1) / 2);
+        let tries = self.max_attempt_duration() * self.max_attempts + backoff;
+        lock_cleanup + tries + self.timeout + self.think_time * 2 + Span::millis(500).max(self.sync_max * 100)
     }
 
     /// Whether the timeouts are long enough to guarantee progress. Clients must wait out a recovery, and the lock TTL must
@@ -233,14 +231,14 @@ impl Settings {
         [
             Relation::at_least(
                 "client_deadline",
-                self.give_up,
+                self.client_deadline,
                 "the longest recovery time",
                 self.recovery_time_bound(),
             ),
-            Relation::at_least("lock_ttl", self.patience, "the longest attempt", self.max_attempt_duration()),
+            Relation::at_least("lock_ttl", self.lock_ttl, "the longest attempt", self.max_attempt_duration()),
             Relation::at_least(
                 "resend_interval",
-                self.resend,
+                self.resend_interval,
                 "four times the queueing delay",
                 self.max_queueing_delay() * 4,
             ),

@@ -23,8 +23,8 @@ pub struct Shard {
 impl Shard {
     pub fn start(store: &DurableState, context: &mut Context<'_>) -> Self {
         let locked = store.rows().filter(|(_, row)| row.lock.is_some()).count() as u64;
-        context.report_fact(Fact::Keeps { locked });
-        let (opening, started_at) = (context.settings().opening, context.monotonic_time());
+        context.report_fact(Fact::ShardStarted { locked });
+        let (opening, started_at) = (context.settings().initial_balance, context.monotonic_time());
         Self { store: store.clone(), opening, started_at, ..Self::default() }
     }
 
@@ -47,7 +47,7 @@ impl Shard {
             Message::Read { ticket, start, account } => {
                 self.read_at_snapshot(ticket, start, account, context)
             }
-            Message::Lock { ticket, start, primary, account, cell } => {
+            Message::Prewrite { ticket, start, primary, account, cell } => {
                 let what = cell.last().map_or_else(|| "".into(), |booking| Arc::clone(&booking.what));
                 let is_held = self.store.row(account).is_some_and(|row| row.lock_held_by(start).is_some());
                 let refused = self.prewrite(account, Lock { what, start, primary, cell }, context);
@@ -55,9 +55,9 @@ impl Shard {
                     None if is_held => format!("treats the prewrite of account “{account}” as a duplicate, because it already has a lock from timestamp {start}"),
                     None => format!("locks account “{account}” at timestamp {start}, because it has no other lock and no later write"),
                     Some(WriteConflict) => format!("rejects the prewrite of account “{account}” at timestamp {start}, because the account has a version committed at or after that timestamp"),
-                    Some(why) => format!("rejects the prewrite of account “{account}” at timestamp {start}, because {}", why.describe()),
+                    Some(why) => format!("rejects the prewrite of account “{account}” at timestamp {start}, because {}", why.to_string()),
                 });
-                Message::Locked { ticket, account, refused }
+                Message::PrewriteResult { ticket, account, refused }
             }
             Message::Commit { ticket, start, account, at } => {
                 let done = self.try_commit(account, start, at, context);
@@ -67,11 +67,11 @@ impl Shard {
                 });
                 Message::Committed { ticket, account, done }
             }
-            Message::Ask { ticket, account, what, of, primary } => {
+            Message::CheckStatus { ticket, account, what, of, primary } => {
                 let fate = self.resolve_primary_status(primary, of, &what, context);
-                Message::Told { ticket, account, what, of, fate }
+                Message::Status { ticket, account, what, of, fate }
             }
-            Message::Settle { account, what, of, fate } => {
+            Message::ResolveLock { account, what, of, fate } => {
                 return match fate {
                     Committed(at) => drop(self.try_commit(account, of, at, context)),
                     RolledBack => self.roll_back(account, of, &what, context),
@@ -102,7 +102,7 @@ impl Shard {
             }
             context.rule("read", || format!("ignores the lock of transaction {what} on account “{account}” and returns the previous version, although the lock's timestamp {by} is not after the snapshot at {start}", what = transaction_name(&what)));
             context.concerns(&(by, &what, account));
-            context.report_fact(Fact::PassesBy { account, holder: what });
+            context.report_fact(Fact::LockIgnored { account, holder: what });
         }
         let version = row.and_then(|row| row.version_at(start));
         context.rule("read", || {
@@ -111,7 +111,7 @@ impl Shard {
             format!("returns {found} of account “{account}” (balance {balance}) for the snapshot at timestamp {start}")
         });
         let cell = version.map_or_else(LedgerEntries::default, |version| Arc::clone(&version.cell));
-        Message::Found { ticket: attempt_id, account, cell }
+        Message::ReadResult { ticket: attempt_id, account, cell }
     }
 
     /// Prewrites an account. Returns the reason if the prewrite is rejected.
@@ -174,7 +174,7 @@ impl Shard {
         let since = self.lock_acquisition_times.get(&primary).copied().unwrap_or(self.started_at);
         let waited = context.monotonic_time().since(since);
         let is_locked = row.is_some_and(|row| row.lock_held_by(start).is_some());
-        if is_locked && waited < context.settings().patience {
+        if is_locked && waited < context.settings().lock_ttl {
             context.rule("status", || {
                 let waited = sim::Span::millis(waited.0 / 1_000_000);
                 format!(

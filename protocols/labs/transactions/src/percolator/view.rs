@@ -29,7 +29,9 @@ pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &DurableSt
             describe_rows(shard.store(), Some(shard.opening), view);
         }
         Some(Actor::Client(client)) => client.fill_view(view, |request| request.ask.to_string()),
-        None if disk.bound.0 > 0 => view.add_field("bound", "timestamp limit on disk", disk.bound, "tells"),
+        None if disk.bound.0 > 0 => {
+            view.add_field("bound", "timestamp limit on disk", disk.bound, "oracle-started")
+        }
         None => describe_rows(disk, None, view),
     }
 }
@@ -39,7 +41,7 @@ fn describe_oracle(oracle: &TimestampOracle, view: &mut ActorView) {
     view.badge = format!("timestamp {}", oracle.last_timestamp());
     view.subline = format!("Last issued timestamp {}", oracle.last_timestamp());
     view.add_field("last", "last timestamp", oracle.last_timestamp(), "");
-    view.add_field("bound", "timestamp limit on disk", oracle.reserved_timestamp_limit(), "tells");
+    view.add_field("bound", "timestamp limit on disk", oracle.reserved_timestamp_limit(), "oracle-started");
 }
 
 fn describe_worker(worker: &Worker, view: &mut ActorView) {
@@ -60,7 +62,7 @@ fn describe_worker(worker: &Worker, view: &mut ActorView) {
         format!("{} {phase}", transaction_name(&open.what))
     });
     view.subline = join_or_fallback(phases, "; ", "No open transactions");
-    view.add_field("life", "incarnation", worker.incarnation(), "runs");
+    view.add_field("incarnation", "incarnation", worker.incarnation(), "worker-started");
     view.add_field("open", "open transactions", worker.open_transactions().len(), "begins");
 }
 
@@ -92,7 +94,7 @@ pub(super) fn state_panels(cluster: &Cluster<'_, Percolator>) -> Vec<StatePanel>
 }
 
 fn accounts_panel(cluster: &Cluster<'_, Percolator>) -> StatePanel {
-    let (opening, nodes) = (cluster.settings.opening, cluster.settings.node_layout());
+    let (opening, nodes) = (cluster.settings.initial_balance, cluster.settings.node_layout());
     let stores = nodes.shards().filter_map(|shard| cluster.latest_durable_state(shard, Actor::store));
     let of_lock = |lock: &Lock| ShownLock {
         what: transaction_name(&lock.what).into(),

@@ -148,10 +148,11 @@ pub struct Worker {
 impl Worker {
     pub fn start(recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         let incarnation = recovery.starts + 1;
-        context.report_fact(Fact::Runs { life: incarnation });
+        context.report_fact(Fact::WorkerStarted { life: incarnation });
         if incarnation > 1 {
             // This stands in for a real client noticing that its connection broke and reconnecting.
-            context.broadcast(client_ids(context.settings().clients), &Message::Back { life: incarnation });
+            context
+                .broadcast(client_ids(context.settings().clients), &Message::Restarted { life: incarnation });
         }
         Self { incarnation, last_attempt_id: recovery.first_request_number(), ..Self::default() }
     }
@@ -171,7 +172,7 @@ impl Worker {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(Timer::ResendOrEndBackoff) => {
+            Event::Timer(Timer::Resend) => {
                 self.resend_timer.mark_fired();
                 let now = context.monotonic_time();
                 let is_due = |open: &OpenTransaction| open.resend_or_backoff_deadline <= now;
@@ -194,7 +195,7 @@ impl Worker {
             _ => {}
         }
         let due = self.open_transactions.values().map(|open| open.resend_or_backoff_deadline).min();
-        self.resend_timer.set(Timer::ResendOrEndBackoff, due, context);
+        self.resend_timer.set(Timer::Resend, due, context);
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
@@ -202,13 +203,13 @@ impl Worker {
             Message::Request { number, life, what, order } => {
                 self.on_request(from, number, life, what, order, context)
             }
-            Message::Began { ticket, at } => {
+            Message::StartTs { ticket, at } => {
                 self.update_latest_timestamp(at, context);
                 let Some(open) = self.attempt_in_phase(ticket, AwaitingStartTimestamp) else { return };
                 open.start = at;
                 self.start_reading(ticket, context);
             }
-            Message::Found { ticket, account, cell } => {
+            Message::ReadResult { ticket, account, cell } => {
                 let Some(open) = self.attempt_in_phase(ticket, Reading) else { return };
                 open.values_read.insert(account, cell);
                 self.on_account_response(ticket, account, context);
@@ -217,18 +218,18 @@ impl Worker {
                 let Some(open) = self.attempt_in_phase(ticket, Reading) else { return };
                 let what = Arc::clone(&open.what);
                 context.report_fact(Fact::Waits { what, account, holder: Arc::clone(&holder) });
-                let ask = Message::Ask { ticket, account, what: holder, of: by, primary };
+                let ask = Message::CheckStatus { ticket, account, what: holder, of: by, primary };
                 context.send(context.settings().node_layout().shard_of(primary), ask);
             }
-            Message::Told { ticket, account, what, of, fate } => {
+            Message::Status { ticket, account, what, of, fate } => {
                 self.on_lock_holder_status(ticket, account, what, of, fate, context);
             }
-            Message::Locked { ticket, account, refused } => match refused {
+            Message::PrewriteResult { ticket, account, refused } => match refused {
                 _ if self.attempt_in_phase(ticket, Prewriting).is_none() => {}
                 None => self.on_account_response(ticket, account, context),
                 Some(why) => self.abort_and_retry(ticket, why, context),
             },
-            Message::Ended { ticket, at } => {
+            Message::CommitTs { ticket, at } => {
                 let Some(open) = self.attempt_in_phase(ticket, AwaitingCommitTimestamp) else { return };
                 match (at, open.primary_account()) {
                     (Err(why), _) => self.abort_and_retry(ticket, why, context),
@@ -342,13 +343,13 @@ impl Worker {
     /// Starts the transaction attempt with ID `attempt_id` by asking the oracle for a start timestamp. In stale read mode, a
     /// read-only transaction's first attempt may reuse a recent timestamp instead.
     fn begin_attempt(&mut self, attempt_id: u64, context: &mut Context<'_>) {
-        let (now, stale_for) = (context.monotonic_time(), context.settings().stale_for);
+        let (now, stale_for) = (context.monotonic_time(), context.settings().max_staleness);
         let known =
             self.cached_timestamp_with_arrival_time.filter(|(_, since)| now.since(*since) < stale_for);
         let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         open.attempt_count += 1;
         open.phase = AwaitingStartTimestamp;
-        let may_be_stale = context.settings().looks == ReadMode::Stale && open.order.is_read_only();
+        let may_be_stale = context.settings().read_mode == ReadMode::Stale && open.order.is_read_only();
         let Some((at, _)) = known.filter(|_| may_be_stale && open.attempt_count == 1) else {
             return self.send_phase_requests(attempt_id, context);
         };
@@ -360,7 +361,7 @@ impl Worker {
         let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         let (what, start, text) = (&open.what, open.start, open.order.to_string().into());
         context.report_fact(Fact::Begins { what: Arc::clone(what), start, text });
-        let opening = context.settings().opening;
+        let opening = context.settings().initial_balance;
         context.rule("begin", || match open.values_read.is_empty() {
             true => format!(
                 "reads the snapshot at timestamp {start} for transaction {what}",
@@ -390,26 +391,26 @@ impl Worker {
         awaited.retain(|left| *left != account);
         if awaited.is_empty() {
             self.advance_phase(attempt_id, context);
-        } else if awaited.len() < before && context.settings().pace == CommitMode::Sequential {
+        } else if awaited.len() < before && context.settings().commit_mode == CommitMode::Sequential {
             self.send_phase_requests(attempt_id, context);
         }
     }
 
     /// Moves to the next phase, once every account has responded in the current one.
     fn advance_phase(&mut self, attempt_id: u64, context: &mut Context<'_>) {
-        let (pace, opening) = (context.settings().pace, context.settings().opening);
+        let (pace, opening) = (context.settings().commit_mode, context.settings().initial_balance);
         let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         match open.phase {
             Reading => {
                 open.lacks = open.order.lowest_insufficient_balance(&open.values_read, opening);
                 if let Some(left) = open.lacks {
-                    context.report_fact(Fact::TooLittle { what: Arc::clone(&open.what), left });
+                    context.report_fact(Fact::InsufficientFunds { what: Arc::clone(&open.what), left });
                 }
                 open.accounts_yet_to_respond = open.write_set().collect();
                 // A decline reveals what was read just as a balance does, so both must be reported to the
                 // oracle.
                 let is_counted = context.settings().isolation == Isolation::Serializable
-                    && !context.settings().potholes.missed_reads;
+                    && !context.settings().potholes.untracked_reads;
                 context.rule("write", || open.describe_next_step(is_counted, opening));
                 context.concerns(&(open.start, &open.what));
                 open.phase = match open.primary_account() {
@@ -473,34 +474,35 @@ impl Worker {
 
     /// Sends or resends the outstanding requests of the current phase.
     fn send_phase_requests(&mut self, attempt_id: u64, context: &mut Context<'_>) {
-        let Settings { pace, isolation, .. } = *context.settings();
+        let Settings { commit_mode, isolation, .. } = *context.settings();
         let nodes = context.settings().node_layout();
         let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
-        open.resend_or_backoff_deadline = context.monotonic_time() + context.settings().resend;
+        open.resend_or_backoff_deadline = context.monotonic_time() + context.settings().resend_interval;
         let OpenTransaction { start, phase, ref order, ref what, .. } = *open;
         match phase {
             AwaitingStartTimestamp => {
-                return context.send(nodes.oracle(), Message::Begin { ticket: attempt_id });
+                return context.send(nodes.oracle(), Message::GetStartTs { ticket: attempt_id });
             }
             AwaitingCommitTimestamp => {
                 let (looks, wrote) = match isolation {
                     Isolation::Serializable => (Arc::clone(&order.looks), open.write_set().collect()),
                     Isolation::Snapshot => Default::default(),
                 };
-                let end = Message::End { ticket: attempt_id, what: Arc::clone(what), start, looks, wrote };
+                let end =
+                    Message::GetCommitTs { ticket: attempt_id, what: Arc::clone(what), start, looks, wrote };
                 return context.send(nodes.oracle(), end);
             }
             _ => {}
         }
         let primary = open.primary_account().unwrap_or_default();
-        let at_once = if pace == CommitMode::Sequential && phase != Reading { 1 } else { usize::MAX };
+        let at_once = if commit_mode == CommitMode::Sequential && phase != Reading { 1 } else { usize::MAX };
         for account in open.accounts_yet_to_respond.iter().copied().take(at_once) {
             let message = match phase {
                 Reading => Message::Read { ticket: attempt_id, start, account },
                 Prewriting => {
                     let before = open.values_read.get(&account).map_or(&[][..], |cell| &cell[..]);
                     let cell = before.iter().cloned().chain(order.entry_appended_to(account, what)).collect();
-                    Message::Lock { ticket: attempt_id, start, primary, account, cell }
+                    Message::Prewrite { ticket: attempt_id, start, primary, account, cell }
                 }
                 Commits(at) | Spreads(at) => Message::Commit { ticket: attempt_id, start, account, at },
                 BackingOff | AwaitingStartTimestamp | AwaitingCommitTimestamp => return,
@@ -535,11 +537,14 @@ impl Worker {
         });
         match holder_status {
             StillRunning => return,
-            Committed(_) => context.report_fact(Fact::Finishes { account, holder: Arc::clone(&holder) }),
+            Committed(_) => context.report_fact(Fact::RollsForward { account, holder: Arc::clone(&holder) }),
             RolledBack => context.report_fact(Fact::Clears { account, holder: Arc::clone(&holder) }),
         }
         let shard = context.settings().node_layout().shard_of(account);
-        context.send(shard, Message::Settle { account, what: holder, of: holder_start, fate: holder_status });
+        context.send(
+            shard,
+            Message::ResolveLock { account, what: holder, of: holder_start, fate: holder_status },
+        );
         context.send(shard, Message::Read { ticket: attempt_id, start, account });
     }
 
@@ -551,7 +556,7 @@ impl Worker {
         }
         for account in open.write_set() {
             let (what, of) = (Arc::clone(&open.what), open.start);
-            let settle = Message::Settle { account, what, of, fate: RolledBack };
+            let settle = Message::ResolveLock { account, what, of, fate: RolledBack };
             context.send(context.settings().node_layout().shard_of(account), settle);
         }
     }
@@ -561,10 +566,10 @@ impl Worker {
     fn abort_and_retry(&mut self, attempt_id: u64, why: AbortReason, context: &mut Context<'_>) {
         self.roll_back_locks(attempt_id, context);
         let Some(mut open) = self.open_transactions.remove(&attempt_id) else { return };
-        context.report_fact(Fact::Anew { what: Arc::clone(&open.what), why });
+        context.report_fact(Fact::AttemptAborted { what: Arc::clone(&open.what), why });
         self.last_attempt_id += 1;
-        let is_last_attempt = open.attempt_count >= context.settings().tries;
-        let max_backoff = context.settings().resend.0;
+        let is_last_attempt = open.attempt_count >= context.settings().max_attempts;
+        let max_backoff = context.settings().resend_interval.0;
         let span = Span(context.new_rng().random_range(0..=max_backoff)) * open.attempt_count;
         (open.phase, open.lacks) = (BackingOff, None);
         open.resend_or_backoff_deadline = context.monotonic_time() + span;
@@ -577,7 +582,7 @@ impl Worker {
                 (false, true) => "will retry with new reads",
                 (false, false) => "will retry with its old reads",
             };
-            let (attempt, name, reason) = (open.attempt_count, &open.what, why.describe());
+            let (attempt, name, reason) = (open.attempt_count, &open.what, why.to_string());
             format!(
                 "aborts attempt {attempt} at transaction {name} and {next}, because {reason}",
                 name = transaction_name(name)

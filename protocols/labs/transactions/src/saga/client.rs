@@ -28,10 +28,10 @@ impl Bank for Saga {
         }
         let words: Vec<&str> = words.iter().map(|word| &**word).collect();
         let ask = match (verb, &words[..]) {
-            ("audit", []) => TicketShopRequest::AuditBalances,
+            ("audit", []) => TicketShopRequest::Read,
             ("audit", _) => return Err("audit takes only a client, as in “audit c1”".to_owned()),
             (_, [show, "from", account] | [show, account]) => {
-                TicketShopRequest::Seat { show: TheatreShow::parse(show)?, account: parse_account(account)? }
+                TicketShopRequest::Buy { show: TheatreShow::parse(show)?, account: parse_account(account)? }
             }
             _ => return Err("buy needs a show and an account, as in “buy c1 jazz from rent”".to_owned()),
         };
@@ -40,15 +40,15 @@ impl Bank for Saga {
 
     fn choose(settings: &Settings, draw: &mut KeyedRng) -> TicketShopRequest {
         if draw.random_range(0..100) < settings.audits {
-            return TicketShopRequest::AuditBalances;
+            return TicketShopRequest::Read;
         }
         let mut pick = |of: u8| u8::try_from(draw.random_range(0..u64::from(of))).unwrap_or_default();
         let show = TheatreShow(pick(settings.shows));
-        TicketShopRequest::Seat { show, account: Account(pick(settings.accounts)) }
+        TicketShopRequest::Buy { show, account: Account(pick(settings.accounts)) }
     }
 
     fn input(wanted: &TicketShopRequest) -> Vec<Value> {
-        let TicketShopRequest::Seat { show, account } = wanted else { return Vec::new() };
+        let TicketShopRequest::Buy { show, account } = wanted else { return Vec::new() };
         vec![show.name().into(), account.to_value()]
     }
 
@@ -82,14 +82,11 @@ mod tests {
 
     #[test]
     fn commands_are_parsed() {
-        let ask = TicketShopRequest::Seat { show: TheatreShow(0), account: Account(0) };
+        let ask = TicketShopRequest::Buy { show: TheatreShow(0), account: Account(0) };
         for words in ["jazz from rent", "jazz rent"] {
             assert_eq!(request("buy", words), Ok(AddressedRequest { ask, node: None }), "{words}");
         }
-        assert_eq!(
-            request("audit", ""),
-            Ok(AddressedRequest { ask: TicketShopRequest::AuditBalances, node: None })
-        );
+        assert_eq!(request("audit", ""), Ok(AddressedRequest { ask: TicketShopRequest::Read, node: None }));
     }
 
     #[test]

@@ -18,11 +18,11 @@ pub enum Fact {
     /// The orchestrator started, with `records` records and `open` unfinished orders in its saga log.
     #[says("orchestrator {me} {}", describe_node_start(*open, *records))]
     #[role(ORCHESTRATOR_ROLE)]
-    Orchestrates { open: u64, records: u64 },
+    OrchestratorStarted { open: u64, records: u64 },
     /// A participant started, with `records` records in its log.
     #[says("participant {me} {}", if *records == 0 { "starts with an empty log" } else { "recovers from its log" })]
     #[role(PARTICIPANT_ROLE)]
-    Keeps { records: u64 },
+    ParticipantStarted { records: u64 },
     /// The orchestrator accepted an order.
     #[says("orchestrator {me} accepts order {order} from client {client} ({})", item.describe())]
     #[values(order.0, client, item.to_string())]
@@ -33,7 +33,7 @@ pub enum Fact {
     /// The orchestrator requested an order's next step or compensation.
     #[says("orchestrator {me} requests {}", key.describe())]
     #[values(key.order.0, key.short_action_name())]
-    Goes { key: IdempotencyKey },
+    StepRequested { key: IdempotencyKey },
     #[says("orchestrator {me} cancels order {order} because its deadline passed")]
     #[values(order.0)]
     #[matters]
@@ -51,7 +51,7 @@ pub enum Fact {
     )]
     #[values(key.order.0, key.short_action_name(), times)]
     #[matters]
-    Did { key: IdempotencyKey, item: Purchase, times: u32 },
+    Applied { key: IdempotencyKey, item: Purchase, times: u32 },
     #[says("participant {me} rejects {} because {}", key.describe(), describe_rejection(*reason))]
     #[values(key.order.0, key.short_action_name())]
     #[matters]
@@ -60,12 +60,12 @@ pub enum Fact {
     #[says("participant {me} records {}, although there is nothing to compensate", key.describe())]
     #[values(key.order.0, key.short_action_name())]
     #[matters]
-    Nothing { key: IdempotencyKey },
+    EmptyCompensation { key: IdempotencyKey },
     /// A participant skipped a duplicate of a step or compensation that it has already applied or rejected.
     #[says("participant {me} recognises the idempotency key of {} and skips the duplicate", key.describe())]
     #[values(key.order.0, key.short_action_name())]
     #[matters]
-    Known { key: IdempotencyKey },
+    Duplicate { key: IdempotencyKey },
     #[says("orchestrator {me} completes client {client}'s audit with a total balance of {total}")]
     Audited { client: ActorId, total: Coins },
     /// The orchestrator's totals changed. `open` counts the unfinished orders, and `undoing` counts those of them that are being
@@ -91,7 +91,7 @@ fn describe_node_start(open_orders: u64, record_count: u64) -> String {
 fn describe_order_outcome(ending: OrderOutcome) -> String {
     match ending {
         OrderOutcome::Completed => "completes".to_owned(),
-        OrderOutcome::Undone(reason) => format!("is rolled back because {}", reason.describe()),
+        OrderOutcome::Undone(reason) => format!("is rolled back because {}", reason.detail()),
     }
 }
 

@@ -8,54 +8,54 @@ use crate::bank::{ClientFact, RejectionReason};
 pub enum Invariant {
     /// When an order finishes, either all of its steps have been applied or every applied step has been compensated.
     /// An order that is reported to its client as failed never completes.
-    #[always("atomic")]
-    Atomicity,
+    #[always]
+    Atomic,
     /// The total amount of money and the total number of seats never change, counting those held by open orders.
-    #[always("conservation")]
-    MoneyAndSeatsConserved,
+    #[always]
+    Conservation,
     /// Each step and each compensation takes effect at most once, however often it is retried.
-    #[always("a step happens once")]
-    StepAppliedAtMostOnce,
+    #[always]
+    Idempotence,
     /// No account ever has a negative balance.
-    #[always("no account is overdrawn")]
-    NoAccountOverdrawn,
+    #[always]
+    NoOverdraft,
     /// Once all faults have healed, every accepted order completes or is compensated within a bounded time.
-    #[always("every order ends", after_healing)]
-    EveryOrderEnds,
+    #[always(after_healing)]
+    Termination,
     /// An order charges the account, books the seat and pays the seller.
-    #[sometimes("an order is done")]
-    SometimesCompletedOrder,
+    #[sometimes]
+    OrderCompleted,
     /// An order fails after at least one step was applied, and that step is compensated.
-    #[sometimes("an order is undone")]
-    SometimesCompensatedOrder,
+    #[sometimes]
+    OrderCompensated,
     /// An order misses its deadline, so the orchestrator cancels it without knowing whether the current step ran.
-    #[sometimes("an order is cancelled", when = Fact::Cancelled { .. })]
-    SometimesCancelledOrder,
+    #[sometimes(when = Fact::Cancelled { .. })]
+    OrderCancelled,
     /// A compensation overtakes the step that it undoes, so the participant later rejects that step.
-    #[sometimes("an undoing overtakes its step", when = Fact::Refused { reason: RejectionReason::Cancelled, .. })]
-    SometimesCompensationOvertakesStep,
+    #[sometimes(when = Fact::Refused { reason: RejectionReason::Cancelled, .. })]
+    EarlyCompensation,
     /// A participant recognises a retried step by its idempotency key and does not run it again.
-    #[sometimes("a step is known by its key", when = Fact::Known { .. })]
-    SometimesDuplicateStep,
+    #[sometimes(when = Fact::Duplicate { .. })]
+    DuplicateStep,
     /// The orchestrator recognises a client's retry and does not start a second order.
-    #[sometimes("a request is known by its number", when = Fact::Recognised { .. })]
-    SometimesDuplicateRequest,
+    #[sometimes(when = Fact::Recognised { .. })]
+    DuplicateRequest,
     /// The orchestrator restarts and resumes an open order from its saga log.
-    #[sometimes("an order survives a crash", when = Fact::Orchestrates { open: 1.., .. })]
-    SometimesOrderResumed,
+    #[sometimes(when = Fact::OrchestratorStarted { open: 1.., .. })]
+    OpenOrderSurvivesCrash,
     /// A node restarts without some of the log records that it wrote but had not synced.
-    #[sometimes("an unsynced record is lost")]
-    SometimesUnsyncedRecordLoss,
+    #[sometimes]
+    UnsyncedLogRecordLost,
     /// A booking fails because the show is sold out, after the account has been charged.
-    #[sometimes("a show is sold out", when = Fact::Refused { reason: RejectionReason::SoldOut(_), .. })]
-    SometimesSoldOutShow,
+    #[sometimes(when = Fact::Refused { reason: RejectionReason::SoldOut(_), .. })]
+    ShowSellsOut,
     /// An order fails at its first step because the account has insufficient funds.
-    #[sometimes("there is not enough money", when = Fact::Refused { reason: RejectionReason::NotEnough(_), .. })]
-    SometimesInsufficientFunds,
+    #[sometimes(when = Fact::Refused { reason: RejectionReason::NotEnough(_), .. })]
+    InsufficientFunds,
     /// An audit's total is too low because sagas are not isolated and some money is in transit.
-    #[sometimes("an audit misses money")]
-    SometimesAuditShortfall,
+    #[sometimes]
+    AuditMissesMoneyInTransit,
     /// A client gives up on a request without learning its outcome.
-    #[sometimes("a client gives up", when = Fact::Client(ClientFact::GaveUp { .. }))]
-    SometimesClientGivesUp,
+    #[sometimes(when = Fact::Client(ClientFact::GaveUp { .. }))]
+    ClientGivesUp,
 }

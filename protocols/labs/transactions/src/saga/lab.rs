@@ -44,15 +44,15 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
-    let mut claims = vec![always(Invariant::Atomicity), always(Invariant::MoneyAndSeatsConserved)];
+    let mut claims = vec![always(Invariant::Atomic), always(Invariant::Conservation)];
     // If messages are resent faster than nodes can handle them, the backlog never clears.
     if settings.keeps_up_with_resends() {
-        claims.push(always(Invariant::EveryOrderEnds));
+        claims.push(always(Invariant::Termination));
     }
     // A client that gives up sooner than an order can finish may never get a response.
     let answered = max_response_time(settings);
     if progress_relations(settings).iter().all(Relation::holds) && settings.keeps_up_with_resends() {
-        claims.push(GuaranteeClaim::liveness(answered + settings.think * 2, false, faults));
+        claims.push(GuaranteeClaim::liveness(answered + settings.think_time * 2, false, faults));
     }
     claims
 }
@@ -61,7 +61,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
     if guarantee == "progress" {
         [progress_relations(settings), settings.load_relations()].concat()
-    } else if guarantee == Invariant::EveryOrderEnds.name() {
+    } else if guarantee == Invariant::Termination.name() {
         settings.load_relations().to_vec()
     } else {
         Vec::new()
@@ -71,7 +71,7 @@ pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
 fn progress_relations(settings: &Settings) -> [Relation; 1] {
     [Relation::at_least(
         "client_deadline",
-        settings.give_up,
+        settings.client_deadline,
         "the longest response time",
         max_response_time(settings),
     )]

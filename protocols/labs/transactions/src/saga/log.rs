@@ -59,7 +59,7 @@ pub enum OrderOutcome {
 
 impl OrderOutcome {
     pub fn label(self) -> &'static str {
-        if self == OrderOutcome::Completed { "done" } else { "undone" }
+        if self == OrderOutcome::Completed { "done" } else { "rolled-back" }
     }
 }
 
@@ -119,7 +119,7 @@ impl fmt::Display for LogRecord {
             LogRecord::Move { order, stage } => write!(f, "{}", stage.pending_step_idempotency_key(*order)),
             LogRecord::End { order, ending } => write!(f, "{} {order}", ending.label()),
             LogRecord::Step { key, outcome: StepOutcome::Succeeded, .. } => write!(f, "{key}"),
-            LogRecord::Step { key, outcome: StepOutcome::Refused(_), .. } => write!(f, "reject {key}"),
+            LogRecord::Step { key, outcome: StepOutcome::Rejected(_), .. } => write!(f, "reject {key}"),
             LogRecord::Arrived(key) => write!(f, "sent {key}"),
         }
     }

@@ -12,23 +12,23 @@ sim::measures! {
     let finished = count_facts!(trace, Fact::Ended { .. });
 
     /// Responses per second, including rejections.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// Share of finished requests that received a response.
     availability in "%" = answers.success_percent();
     /// Share of responses that reported a rejected or rolled-back order.
-    refused in "%" = refused;
+    rejected in "%" = refused;
     /// Median time from request to response.
     latency_p50 in "ms" = answers.latency_percentile_ms(50);
     /// 99th percentile of the time from request to response.
     latency_p99 in "ms" = answers.latency_percentile_ms(99);
     /// Longest time that an order stayed open.
-    open_longest in "s" = open_order_periods(trace).longest_interval_seconds(end);
+    order_time_max in "s" = open_order_periods(trace).longest_interval_seconds(end);
     /// Share of finished orders that were rolled back.
-    undone in "%" = percent(count_facts!(trace, Fact::Ended { ending: OrderOutcome::Undone(_), .. }), finished);
+    rolled_back in "%" = percent(count_facts!(trace, Fact::Ended { ending: OrderOutcome::Undone(_), .. }), finished);
     /// Messages between the orchestrator and the participants per finished order.
     messages = trace.count_messages(ORDER_MESSAGE_KINDS) / finished;
     /// Forced log writes (fsyncs) per finished order.
-    forced = trace.count_syncs() / finished;
+    forced_writes = trace.count_syncs() / finished;
 }
 
 /// The time intervals during which each order was open, from acceptance to outcome, keyed by orchestrator node and order ID.
@@ -45,7 +45,8 @@ fn open_order_periods(trace: &Trace) -> IntervalTracker<(ActorId, OrderId)> {
 }
 
 /// The kinds of message that the orchestrator and participants exchange for orders.
-const ORDER_MESSAGE_KINDS: &[&str] = &["charge", "refund", "book", "unbook", "pay", "done", "refused", "got"];
+const ORDER_MESSAGE_KINDS: &[&str] =
+    &["charge", "refund", "book", "unbook", "pay", "done", "rejected", "ack"];
 
 sim::plots! {
     /// The number of open orders, and how many of them are being compensated.

@@ -12,17 +12,16 @@ pub enum StepOutcome {
     #[detail("succeeded")]
     #[named("done")]
     Succeeded,
-    #[says("rejected")]
     /// The step was rejected for the given reason, and changed nothing.
     #[detail("was rejected because {}", describe_rejection(*it))]
-    Refused(RejectionReason),
+    Rejected(RejectionReason),
 }
 
 /// Why a participant rejected a step, as a clause.
 pub(super) fn describe_rejection(reason: RejectionReason) -> String {
     match reason {
         RejectionReason::Cancelled => "its compensation arrived first".to_owned(),
-        _ => reason.describe(),
+        _ => reason.detail(),
     }
 }
 
@@ -33,11 +32,11 @@ pub enum Message {
     /// `life`.
     #[named(ask.kind())]
     #[says("{}", ask.label())]
-    #[detail("request {number}: {}", crate::bank::names::recorded_request_to_display_text(&ask.label()))]
+    #[detail("request {number}: {}", crate::bank::phrases::request_phrase(&ask.label()))]
     #[asks]
     Request { number: u64, life: u32, ask: TicketShopRequest },
     #[says("{}", answer.label())]
-    #[detail("response to request {number}: {}", answer.describe())]
+    #[detail("response to request {number}: {}", answer.detail())]
     Reply { number: u64, answer: BankResponse },
     /// Requests a step or compensation. All orders before `settled` have finished.
     #[named(key.short_action_name())]
@@ -53,14 +52,14 @@ pub enum Message {
     #[says("ack {}", key.order)]
     #[detail("acknowledges the result of {}", key.describe())]
     #[routine]
-    Got { key: IdempotencyKey },
+    Ack { key: IdempotencyKey },
     /// Asks a participant for its balances, for audit request `number` from `client`.
     #[says("read balances")]
     #[detail("read every balance for audit request {number} from client {client}")]
     #[asks]
-    Look { client: ActorId, number: u64 },
+    ReadBalances { client: ActorId, number: u64 },
     #[says("subtotal {}", total_balance(balances))]
     #[detail("balances: {}", if balances.is_empty() { "none".to_owned() } else { format_balances(balances) })]
     #[bytes(48 + 12 * u32::try_from(balances.len()).unwrap_or(0))]
-    Seen { client: ActorId, number: u64, balances: Arc<[(Account, Coins)]> },
+    Balances { client: ActorId, number: u64, balances: Arc<[(Account, Coins)]> },
 }

@@ -94,18 +94,13 @@ impl Actor {
 pub enum Timer {
     /// Resends unacknowledged outbox messages.
     #[shown]
-    #[named("relay")]
-    OutboxResend,
+    Relay,
     /// An order's saga deadline has passed.
     #[shown]
-    #[named("patience")]
     SagaDeadline,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(

@@ -44,11 +44,11 @@ impl TrackedOrder {
     /// or if it contradicts the outcome of a finished order.
     fn record_step(&mut self, key: IdempotencyKey, apply_count: u32, report: &mut MonitorReport) {
         self.forward_and_compensation_counts.insert((key.step, key.undo), apply_count);
-        report.violation_if(apply_count > 1, StepAppliedAtMostOnce, || {
+        report.violation_if(apply_count > 1, Idempotence, || {
             format!("{} was applied {}", key.describe(), format_repeat_count(apply_count))
         });
         report.concerns(&key.order);
-        report.violation_if(!self.steps_agree_with_outcome(), Atomicity, || {
+        report.violation_if(!self.steps_agree_with_outcome(), Atomic, || {
             format!("{} was applied after the order had finished", key.describe())
         });
         report.concerns(&key.order);
@@ -86,7 +86,7 @@ impl TrackedOrder {
     }
 
     fn check_outcome(&self, order: OrderId, report: &mut MonitorReport) {
-        report.violation_if(!self.steps_agree_with_outcome(), Atomicity, || {
+        report.violation_if(!self.steps_agree_with_outcome(), Atomic, || {
             describe_order_atomicity_violation(order, self)
         });
         report.concerns(&order);
@@ -172,7 +172,7 @@ impl sim::Monitor<Saga> for Monitor {
         {
             let sentence =
                 format!("order {id} completed, but client {client} was told that its request failed");
-            report.violation(Atomicity, sentence);
+            report.violation(Atomic, sentence);
             report.concerns(&(id, client));
         }
         if let Some((log, _)) = state.and_then(Actor::log_and_durable_count) {
@@ -196,14 +196,14 @@ impl Monitor {
             Fact::Begun { order, item, .. } => {
                 Arc::make_mut(&mut self.orders).insert(*order, TrackedOrder::new(*item, at));
             }
-            Fact::Did { key, item, times } => {
+            Fact::Applied { key, item, times } => {
                 let orders = Arc::make_mut(&mut self.orders);
                 let tracked = orders.entry(key.order).or_insert_with(|| TrackedOrder::new(*item, at));
                 tracked.record_step(*key, *times, report);
             }
             Fact::Ended { order, ending, .. } => self.on_order_ended(*order, *ending, report),
             Fact::Audited { total, .. } if *total < self.placement.total_money() => {
-                report.goal_reached(SometimesAuditShortfall)
+                report.goal_reached(AuditMissesMoneyInTransit)
             }
             _ => {}
         }
@@ -226,7 +226,7 @@ impl Monitor {
                 let (client, number) = self.orders.get(order)?.request?;
                 self.refusals.record_commit(client, number, *order).then_some((client, *order))
             }
-            (Fact::Client(ClientFact::Answered { .. }), Some(Actor::Client(client))) => {
+            (Fact::Client(ClientFact::ResponseReceived { .. }), Some(Actor::Client(client))) => {
                 Some((actor, self.refusals.record_refusal(actor, client.memory.last_refused.as_ref()?)?))
             }
             _ => None,
@@ -240,8 +240,8 @@ impl Monitor {
         tracked.check_outcome(order, report);
         let has_steps = !tracked.forward_and_compensation_counts.is_empty();
         match ending {
-            OrderOutcome::Completed => report.goal_reached(SometimesCompletedOrder),
-            OrderOutcome::Undone(_) => report.goal_reached_if(has_steps, SometimesCompensatedOrder),
+            OrderOutcome::Completed => report.goal_reached(OrderCompleted),
+            OrderOutcome::Undone(_) => report.goal_reached_if(has_steps, OrderCompensated),
         }
         // Stop tracking the oldest finished orders, but keep counting their seats as sold.
         let finished = keys_where(orders, |tracked| tracked.outcome.is_some());
@@ -255,7 +255,7 @@ impl Monitor {
     fn on_node_started(&mut self, node: ActorId, state: Option<&Actor>, report: &mut MonitorReport) {
         let Some((log, _)) = state.and_then(Actor::log_and_durable_count) else { return };
         let written = self.log_record_count_by_node.get(&node).copied().unwrap_or(0);
-        report.goal_reached_if(log.records().len() < written, SometimesUnsyncedRecordLoss);
+        report.goal_reached_if(log.records().len() < written, UnsyncedLogRecordLost);
         let orders = Arc::make_mut(&mut self.orders);
         match state {
             Some(Actor::Shard(shard)) => {
@@ -289,7 +289,7 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         for (account, coins) in shard.balances().filter(|(_, coins)| *coins < Coins(0)) {
-            report.violation(NoAccountOverdrawn, describe_overdraft(node, account, coins));
+            report.violation(NoOverdraft, describe_overdraft(node, account, coins));
             report.concerns(&(cause, node, account));
         }
         let coins = shard.balances().map(|(_, coins)| coins).sum();
@@ -299,15 +299,15 @@ impl Monitor {
 
     fn check_conservation(&mut self, at: Time, fact: &Fact, report: &mut MonitorReport) {
         let occasion = || match fact {
-            Fact::Did { key, times: 2.., .. } => format!(" once {} has been repeated", key.describe()),
-            Fact::Did { key, .. } => format!(" once {} has been applied", key.describe()),
+            Fact::Applied { key, times: 2.., .. } => format!(" once {} has been repeated", key.describe()),
+            Fact::Applied { key, .. } => format!(" once {} has been applied", key.describe()),
             Fact::Ended { order, .. } => format!(" once order {order} has ended"),
             _ => String::new(),
         };
         let in_accounts: Coins = self.shard_totals.values().map(|held| held.coins).sum();
         let on_its_way: Coins = self.orders.values().map(TrackedOrder::money_in_transit).sum();
         let total = self.placement.total_money();
-        report.violation_if(in_accounts + on_its_way != total, MoneyAndSeatsConserved, || {
+        report.violation_if(in_accounts + on_its_way != total, Conservation, || {
             format!("{}{}", describe_wrong_total(in_accounts, on_its_way, total), occasion())
         });
         report.concerns(&order_changed_by(fact));
@@ -315,7 +315,7 @@ impl Monitor {
         let taken = self.seats_sold_by_evicted_orders
             + self.orders.values().filter(|it| it.occupies_seat()).count() as u64;
         let (seats, all) = (free + taken, self.total_seats);
-        report.violation_if(seats != all, MoneyAndSeatsConserved, || {
+        report.violation_if(seats != all, Conservation, || {
             format!(
                 "the seat count is {seats} instead of {all} ({free} free, {taken} held or sold){}",
                 occasion()
@@ -333,7 +333,7 @@ impl Monitor {
         for (order, tracked) in self.orders.iter().filter(|(_, tracked)| tracked.outcome.is_none()) {
             let since = tracked.accepted_at;
             let is_late = at > healthy_since.max(since) + self.max_order_duration;
-            report.violation_if(is_late, EveryOrderEnds, || {
+            report.violation_if(is_late, Termination, || {
                 format!(
                     "order {order} was accepted at {since} and is still open, although all faults have healed"
                 )
@@ -346,7 +346,7 @@ impl Monitor {
 /// The order that `fact` applies a step to or ends, if any.
 fn order_changed_by(fact: &Fact) -> Option<OrderId> {
     match fact {
-        Fact::Did { key, .. } => Some(key.order),
+        Fact::Applied { key, .. } => Some(key.order),
         Fact::Ended { order, .. } => Some(*order),
         _ => None,
     }
@@ -402,7 +402,7 @@ mod tests {
     fn after(watch: &mut Monitor, facts: &[Fact]) -> Vec<&'static str> {
         let mut report = MonitorReport::default();
         for (second, fact) in (1..).zip(facts) {
-            if let Fact::Did { key, .. } = fact {
+            if let Fact::Applied { key, .. } = fact {
                 let held = watch.shard_totals.get_mut(&N2).unwrap();
                 match key.short_action_name() {
                     "charge" => held.coins = held.coins - ITEM.price,
@@ -421,7 +421,7 @@ mod tests {
     }
 
     fn did(step: SagaStep, undo: bool, times: u32) -> Fact {
-        Fact::Did { key: IdempotencyKey { order: ORDER, step, undo }, item: ITEM, times }
+        Fact::Applied { key: IdempotencyKey { order: ORDER, step, undo }, item: ITEM, times }
     }
 
     fn ended(ending: OrderOutcome) -> Fact {
@@ -463,7 +463,7 @@ mod tests {
             did(SagaStep::ChargeBuyer, true, 1),
             did(SagaStep::ChargeBuyer, true, 2),
         ];
-        assert_eq!(after(&mut watch(), &twice), ["conservation", "a step happens once"]);
+        assert_eq!(after(&mut watch(), &twice), ["conservation", "idempotence"]);
     }
 
     #[test]
@@ -484,7 +484,7 @@ mod tests {
         let later = Time::millis(20_000);
         assert!(monitor.due().is_some_and(|due| due <= later));
         monitor.on_due(later, &mut report);
-        assert_eq!(violated_invariant_names(&report, Invariant::ALL), ["every order ends"]);
+        assert_eq!(violated_invariant_names(&report, Invariant::ALL), ["termination"]);
     }
 
     #[test]
@@ -495,7 +495,7 @@ mod tests {
         watch.observe(Time::millis(1_000), N1, &MonitorEvent::Healed, None, &mut report);
         let quiet = |count: usize| vec![Fact::Orders { open: 1, undoing: 0, on_its_way: Coins(0) }; count];
         assert!(after(&mut watch.clone(), &quiet(3)).is_empty());
-        assert_eq!(after(&mut watch.clone(), &quiet(8)), ["every order ends"]);
+        assert_eq!(after(&mut watch.clone(), &quiet(8)), ["termination"]);
         watch.observe(Time::millis(1_000), N1, &MonitorEvent::Disturbed, None, &mut report);
         assert!(after(&mut watch, &quiet(8)).is_empty());
     }
@@ -527,7 +527,7 @@ mod tests {
             started(&mut watch(), key, ParticipantStateChange::Balance(ITEM.account, Coins(0))).is_empty()
         );
         let below = started(&mut watch(), key, ParticipantStateChange::Balance(ITEM.account, Coins(-1)));
-        assert_eq!(below, ["no account is overdrawn"]);
+        assert_eq!(below, ["no-overdraft"]);
     }
 
     #[test]

@@ -7,7 +7,7 @@
 
 use super::OrderOutcome::{Completed, Undone};
 use super::OrderStage::{Doing, Undoing};
-use super::StepOutcome::{Refused, Succeeded};
+use super::StepOutcome::{Rejected, Succeeded};
 use super::order::SagaStep::{BookSeat, ChargeBuyer, PaySeller};
 use super::outbox::Outbox;
 use super::{Context, Event, Fact, IdempotencyKey, LogRecord, Message, OrderId, OrderOutcome, OrderStage};
@@ -44,7 +44,10 @@ impl Orchestrator {
     /// Starts or recovers the orchestrator from its saga log.
     pub fn start(log: &SagaLog, recovery: RecoveryInfo, context: &mut Context<'_>) -> Self {
         context.assert_or_abort(!recovery.corrupt, || "a log record is corrupt".to_owned());
-        context.report_fact(Fact::Orchestrates { open: log.open.len() as u64, records: log.records().len() });
+        context.report_fact(Fact::OrchestratorStarted {
+            open: log.open.len() as u64,
+            records: log.records().len(),
+        });
         if !log.open.is_empty() {
             context.rule("recover", || {
                 let orders = pluralize(log.open.len() as u64, "open order");
@@ -67,7 +70,7 @@ impl Orchestrator {
                 format!("has no order to resume, and will call the next one order {}", OrderId(log.begun + 1))
             });
         }
-        let until = context.monotonic_time() + context.settings().patience;
+        let until = context.monotonic_time() + context.settings().saga_deadline;
         let order_deadlines = log.open.keys().map(|order| (*order, until)).collect();
         let mut orchestrator = Self { outbox: Outbox::new(log, context), order_deadlines, ..Self::default() };
         orchestrator.refresh_open_order_tracking(context);
@@ -85,7 +88,7 @@ impl Orchestrator {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => match message {
-                Message::Request { number, ask: TicketShopRequest::Seat { show, account }, .. } => {
+                Message::Request { number, ask: TicketShopRequest::Buy { show, account }, .. } => {
                     let item = Purchase { show, account, price: context.settings().price };
                     self.on_order(from, number, item, context);
                 }
@@ -94,14 +97,14 @@ impl Orchestrator {
                     self.on_step_result(key, outcome, context);
                     // Acknowledge only once the result is durable in the saga log, because the participant then stops
                     // resending it.
-                    self.outbox.send_when_durable(from, Message::Got { key }, context);
+                    self.outbox.send_when_durable(from, Message::Ack { key }, context);
                 }
-                Message::Seen { client, number, balances } => {
+                Message::Balances { client, number, balances } => {
                     self.on_audit_balances(from, client, number, balances, context)
                 }
                 _ => {}
             },
-            Event::Timer(Timer::OutboxResend) => self.outbox.on_resend_timer(context),
+            Event::Timer(Timer::Relay) => self.outbox.on_resend_timer(context),
             Event::Timer(Timer::SagaDeadline) => self.on_deadline(context),
             Event::Synced(sync) => self.outbox.on_synced(sync),
             _ => {}
@@ -157,7 +160,7 @@ impl Orchestrator {
             format!("logs order {order} for request {number} from {client}, and requests the charge")
         });
         let key = IdempotencyKey { order, step: ChargeBuyer, undo: false };
-        self.order_deadlines.insert(order, context.monotonic_time() + context.settings().patience);
+        self.order_deadlines.insert(order, context.monotonic_time() + context.settings().saga_deadline);
         self.request_step(LogRecord::Begin { order, client, number, item }, key, item, context);
     }
 
@@ -197,13 +200,13 @@ impl Orchestrator {
             (Doing(BookSeat), Succeeded) => Doing(PaySeller),
             (Doing(PaySeller), Succeeded) => return self.end_order(key.order, Completed, context),
             // Compensations run in reverse order.
-            (Doing(BookSeat), Refused(why)) | (Undoing(BookSeat, why), _) => Undoing(ChargeBuyer, why),
-            (Doing(ChargeBuyer), Refused(why)) | (Undoing(_, why), _) => {
+            (Doing(BookSeat), Rejected(why)) | (Undoing(BookSeat, why), _) => Undoing(ChargeBuyer, why),
+            (Doing(ChargeBuyer), Rejected(why)) | (Undoing(_, why), _) => {
                 return self.end_order(key.order, Undone(why), context);
             }
-            (Doing(PaySeller), Refused(reason)) => {
+            (Doing(PaySeller), Rejected(reason)) => {
                 return context.rule("advance", || {
-                    let (step, reason) = (key.describe(), reason.describe());
+                    let (step, reason) = (key.describe(), reason.detail());
                     format!("cannot continue because {step} must succeed, but was rejected ({reason})")
                 });
             }
@@ -217,13 +220,13 @@ impl Orchestrator {
         if key.undo || key.step == PaySeller {
             self.order_deadlines.remove(&order);
         }
-        context.report_fact(Fact::Goes { key });
+        context.report_fact(Fact::StepRequested { key });
         match stage {
             Doing(_) => context.rule("advance", || {
                 format!("requests {}, because the previous step succeeded", key.describe())
             }),
             Undoing(_, reason) => context.rule("compensate", || {
-                format!("requests {}, because the order failed ({})", key.describe(), reason.describe())
+                format!("requests {}, because the order failed ({})", key.describe(), reason.detail())
             }),
         }
         self.request_step(LogRecord::Move { order, stage }, key, open.item, context);
@@ -276,7 +279,7 @@ impl Orchestrator {
         }
         let shards = context.settings().account_placement().shards();
         let missing = shards.filter(|shard| !audit.balances_by_shard.contains_key(shard));
-        context.broadcast(missing, &Message::Look { client, number: request_number });
+        context.broadcast(missing, &Message::ReadBalances { client, number: request_number });
     }
 
     fn on_audit_balances(

@@ -56,13 +56,11 @@ impl Purchase {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, sim::Message)]
 pub enum TicketShopRequest {
     /// Buys a seat for `show`, paid from `account`.
-    #[named("buy")]
     #[says("{show} from {account}")]
-    Seat { show: TheatreShow, account: Account },
+    Buy { show: TheatreShow, account: Account },
     /// Reads all accounts, without isolation.
-    #[named("read")]
     #[says("audit")]
-    AuditBalances,
+    Read,
 }
 
 /// An order ID. The orchestrator numbers orders consecutively from 1.

@@ -52,7 +52,7 @@ impl Outbox {
         outgoing: Option<(IdempotencyKey, OutboxMessage)>,
         context: &mut Context<'_>,
     ) {
-        if context.settings().potholes.outbox_apart {
+        if context.settings().potholes.dual_write {
             // The injected bug: the message is not logged. It is sent immediately, and only once.
             if let Some((key, outgoing)) = outgoing {
                 context.rule("outbox", || {
@@ -75,7 +75,8 @@ impl Outbox {
             });
             context.concerns(&(key.order, outgoing.to));
             self.wal.send_when_durable(outgoing.to, self.build_message(key, outgoing), context);
-            self.resend_time_by_key.insert(key, context.monotonic_time() + context.settings().resend);
+            self.resend_time_by_key
+                .insert(key, context.monotonic_time() + context.settings().resend_interval);
         }
         self.arm_resend_timer(context);
     }
@@ -109,11 +110,11 @@ impl Outbox {
     }
 
     fn resend_overdue(&mut self, context: &mut Context<'_>) {
-        let (now, resend) = (context.monotonic_time(), context.settings().resend);
+        let (now, resend) = (context.monotonic_time(), context.settings().resend_interval);
         self.resend_time_by_key.retain(|key, _| self.wal.log().outbox.contains_key(key));
         for key in keys_with_due_deadlines(self.resend_time_by_key.clone(), now) {
             let Some(&message) = self.log().outbox.get(&key) else { continue };
-            if key.undo && context.settings().potholes.undo_once {
+            if key.undo && context.settings().potholes.no_compensation_retry {
                 context.rule("relay", || {
                     format!(
                         "does not resend {}, although it is unacknowledged",
@@ -143,7 +144,7 @@ impl Outbox {
 
     fn arm_resend_timer(&mut self, context: &mut Context<'_>) {
         self.resend_time_by_key.retain(|key, _| self.wal.log().outbox.contains_key(key));
-        self.resend_timer.set(Timer::OutboxResend, self.resend_time_by_key.values().min().copied(), context);
+        self.resend_timer.set(Timer::Relay, self.resend_time_by_key.values().min().copied(), context);
     }
 }
 

@@ -73,11 +73,11 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Saga>) -> Vec<(Invariant, St
         for (key, mark) in log.keys.iter().filter(|(_, mark)| mark.times > 1) {
             let (step, times) = (key.describe(), super::monitor::format_repeat_count(mark.times));
             let sentence = format!("participant {node} applied {step} {times}");
-            violations.push((Invariant::StepAppliedAtMostOnce, sentence));
+            violations.push((Invariant::Idempotence, sentence));
         }
         let balances = shard::balances(*node, &settings.account_placement(), log);
         for (account, coins) in balances.filter(|(_, coins)| *coins < Coins(0)) {
-            violations.push((Invariant::NoAccountOverdrawn, describe_overdraft(*node, account, coins)));
+            violations.push((Invariant::NoOverdraft, describe_overdraft(*node, account, coins)));
         }
     }
     if cluster.actors.iter().any(|(_, actor, _)| actor.is_none()) {
@@ -89,13 +89,13 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Saga>) -> Vec<(Invariant, St
         let sentence = format!(
             "the money in accounts ({money_in_accounts}) and in transit ({money_in_transit}) does not add up to the initial total"
         );
-        violations.push((Invariant::MoneyAndSeatsConserved, sentence));
+        violations.push((Invariant::Conservation, sentence));
     }
     if free_seats + taken_seats != u64::from(settings.shows) * settings.seats {
         let sentence = format!(
             "the free seats ({free_seats}) and taken seats ({taken_seats}) do not add up to the initial total"
         );
-        violations.push((Invariant::MoneyAndSeatsConserved, sentence));
+        violations.push((Invariant::Conservation, sentence));
     }
     let settled = finished_orders_low_water_mark(&logs);
     let steps = uncompensated_steps_by_order(&logs);
@@ -107,7 +107,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Saga>) -> Vec<(Invariant, St
         if paid_for_nothing && known(ChargeBuyer) && known(BookSeat) {
             let sentence =
                 format!("the seller was paid for order {order}, although its other steps were compensated");
-            violations.push((Invariant::Atomicity, sentence));
+            violations.push((Invariant::Atomic, sentence));
         }
     }
     violations
@@ -146,16 +146,16 @@ mod tests {
 
     #[test]
     fn an_overdrawn_account_is_found() {
-        assert!(!finds(Invariant::NoAccountOverdrawn, &[(SagaStep::ChargeBuyer, false)], 0));
-        assert!(finds(Invariant::NoAccountOverdrawn, &[(SagaStep::ChargeBuyer, false)], -1));
+        assert!(!finds(Invariant::NoOverdraft, &[(SagaStep::ChargeBuyer, false)], 0));
+        assert!(finds(Invariant::NoOverdraft, &[(SagaStep::ChargeBuyer, false)], -1));
     }
 
     #[test]
     fn an_order_that_is_both_paid_and_compensated_is_found() {
         let done = SAGA_STEPS.map(|step| (step, false));
-        assert!(!finds(Invariant::Atomicity, &done, 0));
+        assert!(!finds(Invariant::Atomic, &done, 0));
         assert!(finds(
-            Invariant::Atomicity,
+            Invariant::Atomic,
             &[&done[..], &[(SagaStep::BookSeat, true), (SagaStep::ChargeBuyer, true)]].concat(),
             0
         ));

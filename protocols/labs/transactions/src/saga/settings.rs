@@ -15,7 +15,7 @@ pub struct Settings {
     pub accounts: u8,
     /// Initial balance of each account.
     #[count(100, 0..=100_000, "coins")]
-    pub opening: Coins,
+    pub initial_balance: Coins,
     /// Number of shows, spread evenly over the participants.
     #[count(3, 1..=6, "shows")]
     pub shows: u8,
@@ -30,10 +30,10 @@ pub struct Settings {
     pub clients: u16,
     /// How long an order may take to book its seat before the orchestrator cancels it and compensates its steps.
     #[span(1s, 5ms..=60s)]
-    pub patience: Span,
+    pub saga_deadline: Span,
     /// How often a node resends an unacknowledged message from its outbox.
     #[span(300ms, 5ms..=60s)]
-    pub resend: Span,
+    pub resend_interval: Span,
     #[common(10ms)]
     pub latency_min: Span,
     #[common(30ms)]
@@ -43,18 +43,18 @@ pub struct Settings {
     #[common(8ms)]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common]
-    pub think: Span,
+    pub think_time: Span,
     /// Share of generated requests that are audits, which read every account.
     #[count(15, 0..=100, "%")]
     pub audits: u64,
     #[common(700ms)]
     pub timeout: Span,
     #[common(5s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -62,45 +62,39 @@ pub struct Settings {
 #[derive(Clone, Copy, Debug, sim::Potholes)]
 pub struct Potholes {
     /// Participants ignore idempotency keys, so a step that is retried runs twice.
-    #[breaks(
-        "No idempotency keys",
-        StepAppliedAtMostOnce,
-        MoneyAndSeatsConserved,
-        NoAccountOverdrawn,
-        Atomicity
-    )]
-    pub no_keys: bool,
+    #[breaks("No idempotency keys", Idempotence, Conservation, NoOverdraft, Atomic)]
+    pub no_idempotency_keys: bool,
     /// A compensation's idempotency key is not checked, so a retried compensation refunds the money or releases the seat twice.
-    #[breaks("Non-idempotent compensation", StepAppliedAtMostOnce, MoneyAndSeatsConserved)]
-    pub undo_without_key: bool,
+    #[breaks("Non-idempotent compensation", Idempotence, Conservation)]
+    pub compensate_without_key: bool,
     /// The orchestrator sends each compensation only once and does not retry if it gets no response.
-    #[breaks("Compensation is never retried", EveryOrderEnds, "progress")]
-    pub undo_once: bool,
+    #[breaks("Compensation is never retried", Termination, "progress")]
+    pub no_compensation_retry: bool,
     /// A participant does not record a compensation that arrives before its step, so the late step still runs. Orders
     /// also time out sooner, to expose the bug.
-    #[breaks("Early compensation is forgotten", Atomicity, MoneyAndSeatsConserved)]
-    pub forgets_undo: bool,
+    #[breaks("Early compensation is forgotten", Atomic, Conservation)]
+    pub forgets_compensation: bool,
     /// A node sends each message immediately and only once, instead of logging it in an outbox together with the state
     /// change.
     #[breaks(
         "Dual write without an outbox",
-        EveryOrderEnds,
-        Atomicity,
-        MoneyAndSeatsConserved,
-        StepAppliedAtMostOnce,
-        NoAccountOverdrawn,
+        Termination,
+        Atomic,
+        Conservation,
+        Idempotence,
+        NoOverdraft,
         "progress"
     )]
-    pub outbox_apart: bool,
+    pub dual_write: bool,
 }
 
 impl Settings {
     pub fn of(parameters: &Parameters) -> Self {
         let mut settings = Self::read(parameters);
-        if settings.potholes.forgets_undo {
+        if settings.potholes.forgets_compensation {
             // A short deadline cancels orders while a step is in flight, so the compensation sometimes
             // overtakes it.
-            settings.patience = settings.patience.min(Span::millis(90));
+            settings.saga_deadline = settings.saga_deadline.min(Span::millis(90));
         }
         settings
     }
@@ -109,15 +103,18 @@ impl Settings {
     pub const ORCHESTRATOR: ActorId = ActorId::node(1);
 
     pub fn account_placement(&self) -> AccountPlacement {
-        let Self { shards, accounts, opening, .. } = *self;
-        AccountPlacement { first: 2, shards, accounts, opening }
+        let Self { shards, accounts, initial_balance, .. } = *self;
+        AccountPlacement { first: 2, shards, accounts, opening: initial_balance }
     }
 
     /// The longest that an order may stay open after all faults have healed. It adds up the saga deadline, two resend intervals
     /// for lost messages, and the round trips and disk syncs of the longest sequence of steps. It also allows for one sync that
     /// began during a slow-disk fault and takes 100 times as long.
     pub fn max_order_duration(&self) -> Span {
-        self.patience + self.resend * 2 + (self.latency_max * 2 + self.sync_max * 4) * 5 + self.sync_max * 100
+        self.saga_deadline
+            + self.resend_interval * 2
+            + (self.latency_max * 2 + self.sync_max * 4) * 5
+            + self.sync_max * 100
     }
 
     /// Whether a node can process a burst of messages for all clients' orders within one resend interval, so that queueing alone
@@ -129,9 +126,9 @@ impl Settings {
     pub(super) fn load_relations(&self) -> [Relation; 1] {
         [Relation::at_least(
             "resend_interval",
-            self.resend,
+            self.resend_interval,
             "the time to process a burst of messages",
-            self.work * (8 * u64::from(self.clients) + 8),
+            self.processing_time * (8 * u64::from(self.clients) + 8),
         )]
     }
 }

@@ -5,7 +5,7 @@
 //! is resent. A compensation with nothing to undo is logged too, because its step may still be in flight and
 //! must then be rejected.
 
-use super::StepOutcome::{Refused, Succeeded};
+use super::StepOutcome::{Rejected, Succeeded};
 use super::log::ParticipantStateChange::{self, Balance, Seats};
 use super::message::describe_rejection;
 use super::order::SagaStep::{BookSeat, ChargeBuyer, PaySeller};
@@ -32,7 +32,7 @@ impl Shard {
         context.assert_or_abort(!recovery.corrupt, || "a log record is corrupt".to_owned());
         let (settings, id) = (context.settings(), context.me());
         let (placement, shows) = (settings.account_placement(), (settings.shows, settings.seats));
-        context.report_fact(Fact::Keeps { records: log.records().len() });
+        context.report_fact(Fact::ParticipantStarted { records: log.records().len() });
         if recovery.starts > 0 {
             context.rule("recover", || match log.keys.keys().next_back() {
                 Some(key) => format!("finds no step in its log beyond {}", key.describe()),
@@ -64,13 +64,16 @@ impl Shard {
         match event {
             Event::Message { from, message } => match message {
                 Message::Do { key, item, settled } => self.on_step_request(from, key, item, settled, context),
-                Message::Got { key } => self.outbox.on_acknowledged(key, context),
-                Message::Look { client, number } => {
-                    context.send(from, Message::Seen { client, number, balances: self.balances().collect() });
+                Message::Ack { key } => self.outbox.on_acknowledged(key, context),
+                Message::ReadBalances { client, number } => {
+                    context.send(
+                        from,
+                        Message::Balances { client, number, balances: self.balances().collect() },
+                    );
                 }
                 _ => {}
             },
-            Event::Timer(Timer::OutboxResend) => self.outbox.on_resend_timer(context),
+            Event::Timer(Timer::Relay) => self.outbox.on_resend_timer(context),
             Event::Synced(sync) => self.outbox.on_synced(sync),
             _ => {}
         }
@@ -89,10 +92,11 @@ impl Shard {
                 format!("ignores a stale message for the finished order {}", key.order)
             });
         }
-        let Potholes { no_keys, undo_without_key, forgets_undo, .. } = context.settings().potholes;
-        let ignores_key = no_keys || (undo_without_key && key.undo);
+        let Potholes { no_idempotency_keys, compensate_without_key, forgets_compensation, .. } =
+            context.settings().potholes;
+        let ignores_key = no_idempotency_keys || (compensate_without_key && key.undo);
         if !ignores_key && self.log().keys.contains_key(&key) {
-            context.report_fact(Fact::Known { key });
+            context.report_fact(Fact::Duplicate { key });
             context.rule("deduplicate", || {
                 let step = key.describe();
                 format!("finds the idempotency key of {step} in its log, so it does not apply it again")
@@ -110,7 +114,7 @@ impl Shard {
         context.concerns(&key.order);
         let (outcome, change) = self.evaluate_step(key, item, context);
         let parcel = OutboxMessage { to: from, what: OutboxPayload::Came(outcome) };
-        if forgets_undo && key.undo && change.is_none() {
+        if forgets_compensation && key.undo && change.is_none() {
             context.rule("undo", || {
                 format!(
                     "receives {} before it has applied the step to be compensated, and reports success \
@@ -130,10 +134,10 @@ impl Shard {
         match outcome {
             Succeeded if change.is_some() => {
                 let times = self.log().times_step_applied(key.order, key.step, key.undo);
-                context.report_fact(Fact::Did { key, item, times });
+                context.report_fact(Fact::Applied { key, item, times });
             }
-            Succeeded => context.report_fact(Fact::Nothing { key }),
-            Refused(reason) => context.report_fact(Fact::Refused { key, reason }),
+            Succeeded => context.report_fact(Fact::EmptyCompensation { key }),
+            Rejected(reason) => context.report_fact(Fact::Refused { key, reason }),
         }
     }
 
@@ -145,7 +149,7 @@ impl Shard {
         context: &mut Context<'_>,
     ) -> (StepOutcome, Option<ParticipantStateChange>) {
         if !key.undo && self.log().keys.contains_key(&IdempotencyKey { undo: true, ..key }) {
-            return (Refused(Cancelled), None);
+            return (Rejected(Cancelled), None);
         }
         if key.undo && self.log().times_step_applied(key.order, key.step, false) == 0 {
             context.rule("undo", || {
@@ -158,10 +162,10 @@ impl Shard {
         let balance = |account| self.log().balance(account, self.placement.opening);
         let seats = || self.log().free_seats(show, self.theatre_shows_and_seats.1);
         let change = match (key.step, key.undo) {
-            (ChargeBuyer, false) if balance(account) < price => return (Refused(NotEnough(account)), None),
+            (ChargeBuyer, false) if balance(account) < price => return (Rejected(NotEnough(account)), None),
             (ChargeBuyer, false) => Balance(account, balance(account) - price),
             (ChargeBuyer, true) => Balance(account, balance(account) + price),
-            (BookSeat, false) if seats() == 0 => return (Refused(SoldOut(show.name())), None),
+            (BookSeat, false) if seats() == 0 => return (Rejected(SoldOut(show.name())), None),
             (BookSeat, false) => Seats(show, seats() - 1),
             (BookSeat, true) => Seats(show, seats() + 1),
             (PaySeller, false) => Balance(Account::SELLER, balance(Account::SELLER) + price),
@@ -180,7 +184,7 @@ fn describe_result(
 ) -> String {
     let step = key.describe();
     match (outcome, change) {
-        (Refused(reason), _) => format!("rejects {step} because {}", describe_rejection(reason)),
+        (Rejected(reason), _) => format!("rejects {step} because {}", describe_rejection(reason)),
         (_, Some(Balance(account, coins))) => {
             format!("applies {step}, which leaves {coins} in account “{account}”")
         }

@@ -23,7 +23,7 @@ pub(super) fn describe_actor(id: ActorId, state: Option<&Actor>, log: &SagaLog, 
         None if id.is_client() => {}
         None => {
             for (account, coins) in log.changed_balances() {
-                view.add_field(account.name(), account.name(), coins, "did");
+                view.add_field(account.name(), account.name(), coins, "applied");
             }
             view.add_field("open", "open orders on disk", log.open.len(), "begun");
             add_log_fields(log, view);
@@ -45,8 +45,13 @@ fn describe_orchestrator(orchestrator: &Orchestrator, view: &mut ActorView) {
     }
     let steps = open.iter().map(|(order, open)| open.stage.pending_step_idempotency_key(*order));
     view.add_field("open", "open orders", open.len(), "begun");
-    view.add_field("at", "current step of each order", join_or_fallback(steps, ", ", "none"), "goes");
-    view.add_field("undoing", "orders being compensated", undoing, "goes");
+    view.add_field(
+        "steps",
+        "current step of each order",
+        join_or_fallback(steps, ", ", "none"),
+        "step-requested",
+    );
+    view.add_field("compensating", "orders being compensated", undoing, "step-requested");
     add_log_fields(orchestrator.log(), view);
 }
 
@@ -54,12 +59,12 @@ fn describe_participant(shard: &Shard, view: &mut ActorView) {
     view.set_heading(PARTICIPANT_ROLE, "Participant");
     view.subline = "Stores accounts and seats".to_owned();
     for (account, coins) in shard.balances() {
-        view.add_field(account.name(), account.name(), coins, "did");
+        view.add_field(account.name(), account.name(), coins, "applied");
     }
     for (show, seats) in shard.free_seats() {
-        view.add_field(show.name(), show.name(), seats, "did");
+        view.add_field(show.name(), show.name(), seats, "applied");
     }
-    view.add_field("keys", "idempotency keys", shard.log().keys.len(), "did");
+    view.add_field("keys", "idempotency keys", shard.log().keys.len(), "applied");
     add_log_fields(shard.log(), view);
 }
 
@@ -101,7 +106,7 @@ fn step_status_table_cell(
         (None, None) if asked => "requested".to_owned(),
         (None, None) => String::new(),
         (Some(StepOutcome::Succeeded), None) => "done".to_owned(),
-        (Some(StepOutcome::Refused(reason)), None) => reason.describe(),
+        (Some(StepOutcome::Rejected(reason)), None) => reason.detail(),
         (_, Some(0)) => "cancelled".to_owned(),
         (_, Some(1)) => "compensated".to_owned(),
         (_, Some(times)) => format!("compensated {times} times"),

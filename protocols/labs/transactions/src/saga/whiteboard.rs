@@ -32,7 +32,7 @@ impl OrderProgress {
         let (mut purchase, mut outcome) = (open.map(|open| open.item), None);
         for (.., fact) in facts.iter().filter(|(.., fact)| order_id_mentioned_by(fact) == Some(id)) {
             match fact {
-                Fact::Begun { item, .. } | Fact::Did { item, .. } => purchase = Some(*item),
+                Fact::Begun { item, .. } | Fact::Applied { item, .. } => purchase = Some(*item),
                 Fact::Ended { item, ending: how, .. } => (purchase, outcome) = (Some(*item), Some(*how)),
                 _ => {}
             }
@@ -105,7 +105,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Saga>, past: &TraceSoFar<'_>) -> Whiteb
     let violation = past.violation();
     let find_wrong = |_| suspects.iter().filter_map(|id| read(*id)).find(|it| it.find_anomaly().is_some());
     let order = violation.and_then(find_wrong).or(oldest).or_else(|| read(*suspects.first()?));
-    let liveness = [Invariant::EveryOrderEnds.name(), "progress"];
+    let liveness = [Invariant::Termination.name(), "progress"];
     let is_stuck = past.shown_violation().is_some_and(|it| liveness.contains(&it.id));
     let diagnose =
         |it: &OrderProgress| it.find_anomaly().or_else(|| it.describe_stall().filter(|_| is_stuck));
@@ -122,8 +122,8 @@ fn order_id_mentioned_by(fact: &Fact) -> Option<OrderId> {
     use Fact::*;
     match fact {
         Begun { order, .. } | Cancelled { order } | Ended { order, .. } => Some(*order),
-        Goes { key } | Did { key, .. } | Refused { key, .. } => Some(key.order),
-        Nothing { key } | Known { key } => Some(key.order),
+        StepRequested { key } | Applied { key, .. } | Refused { key, .. } => Some(key.order),
+        EmptyCompensation { key } | Duplicate { key } => Some(key.order),
         _ => None,
     }
 }
@@ -150,16 +150,16 @@ fn sequence_panel(
     }
     for &(at, node, fact) in own() {
         let (text, style) = match fact {
-            Fact::Did { key, times: 2.., .. } => {
+            Fact::Applied { key, times: 2.., .. } => {
                 (&*format!("{} again", key.descriptive_action_name()), Violation)
             }
-            Fact::Did { key, .. } if key.undo => (key.descriptive_action_name(), InTransition),
-            Fact::Did { key, .. } => (key.descriptive_action_name(), Leader),
+            Fact::Applied { key, .. } if key.undo => (key.descriptive_action_name(), InTransition),
+            Fact::Applied { key, .. } => (key.descriptive_action_name(), Leader),
             Fact::Refused { reason: RejectionReason::SoldOut(_), .. } => ("sold out", InTransition),
             Fact::Refused { reason: RejectionReason::NotEnough(_), .. } => ("low balance", InTransition),
             Fact::Refused { .. } => ("rejected", InTransition),
-            Fact::Nothing { .. } => ("nothing to undo", Plain),
-            Fact::Known { .. } => ("duplicate skipped", Plain),
+            Fact::EmptyCompensation { .. } => ("nothing to undo", Plain),
+            Fact::Duplicate { .. } => ("duplicate skipped", Plain),
             Fact::Cancelled { .. } => ("deadline", InTransition),
             Fact::Ended { ending: OrderOutcome::Completed, .. } => ("completed", Leader),
             Fact::Ended { .. } => ("rolled back", InTransition),
@@ -194,7 +194,7 @@ fn sequence_diagram_message_label(kind: &'static str) -> Option<&'static str> {
     match kind {
         "charge" | "book" | "pay" => Some("request"),
         "refund" | "unbook" => Some("undo"),
-        "done" | "refused" => Some("result"),
+        "done" | "rejected" => Some("result"),
         "buy" | "reply" => Some(kind),
         _ => None,
     }
@@ -249,8 +249,8 @@ fn steps_panel(
 fn describe_balance_or_seats(settings: &Settings, log: &SagaLog, step: SagaStep, item: Purchase) -> String {
     let Purchase { show, account, .. } = item;
     match step {
-        ChargeBuyer => format!("“{account}” balance: {}", log.balance(account, settings.opening)),
+        ChargeBuyer => format!("“{account}” balance: {}", log.balance(account, settings.initial_balance)),
         BookSeat => format!("free “{show}” seats: {}", log.free_seats(show, settings.seats)),
-        PaySeller => format!("seller's balance: {}", log.balance(Account::SELLER, settings.opening)),
+        PaySeller => format!("seller's balance: {}", log.balance(Account::SELLER, settings.initial_balance)),
     }
 }

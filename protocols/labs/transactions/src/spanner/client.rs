@@ -7,8 +7,8 @@ use super::groups::{GroupLayout, LeaderCache};
 use super::message::CommitRequest;
 use super::{AttemptResponse, Ballot, Context, Fact, LockSet, Message, ReadMode, Settings, Spanner, Timer};
 use super::{TransactionAttempt, truetime_now};
+use crate::bank::phrases::operation_label;
 use crate::bank::{self, ClientFact, Coins};
-use crate::household::names::operation_label;
 use crate::household::{Account, HouseholdWorkload, LedgerEntries, TransactionRequest};
 use sim::client::strip_target_node_argument;
 use sim::prelude::*;
@@ -83,13 +83,13 @@ impl Requests for HouseholdClient {
         let read_replica_index = request.node.map_or(own_index, |node| groups.index_in_group(node));
         let (phase, node) = if order.is_read_only() {
             let now = truetime_now(context);
-            let at = match settings.looks {
+            let at = match settings.read_mode {
                 ReadMode::Strong => now.latest,
-                ReadMode::Stale => Time(now.earliest.0.saturating_sub(settings.ago.0)),
+                ReadMode::Stale => Time(now.earliest.0.saturating_sub(settings.staleness.0)),
             };
-            let hidden_error = Span(settings.doubt.0 - settings.doubt.0 / 10).rounded();
-            let is_understated = settings.potholes.doubt_too_small
-                && settings.looks == ReadMode::Strong
+            let hidden_error = Span(settings.uncertainty.0 - settings.uncertainty.0 / 10).rounded();
+            let is_understated = settings.potholes.uncertainty_too_small
+                && settings.read_mode == ReadMode::Strong
                 && super::has_truly_passed(at, context);
             context.rule("snapshot", || {
                 let lapse = match is_understated {
@@ -119,7 +119,7 @@ impl Requests for HouseholdClient {
         });
         let (text, steps) = (order.to_string(), order.to_history_ops(&self.workload.what, None));
         let id = context.invoke_operation("txn", "", steps, operation_label(&text));
-        context.report_fact(Fact::Client(ClientFact::Asked { text: text.into(), node }));
+        context.report_fact(Fact::Client(ClientFact::RequestSent { text: text.into(), node }));
         (id, node)
     }
 
@@ -229,7 +229,7 @@ impl Requests for HouseholdClient {
         let Some(open) = client.take_outstanding_request() else { return };
         client.memory.current_attempt = None;
         let (text, answer) = (open.request.ask.to_string().into(), response.into());
-        context.report_fact(Fact::Client(ClientFact::Answered { text, answer, node: from }));
+        context.report_fact(Fact::Client(ClientFact::ResponseReceived { text, answer, node: from }));
         client.complete_request(open.id, outcome, output, from, context);
     }
 }
@@ -266,7 +266,7 @@ impl HouseholdClient {
             let txn = txn.clone();
             let message = match (phase, request.books.first()) {
                 (SnapshotRead(at), _) => {
-                    let look = Message::Look { number: txn.number, at: *at, accounts };
+                    let look = Message::SnapshotRead { number: txn.number, at: *at, accounts };
                     context.send(groups.member_at_index(group, *read_replica_index), look);
                     continue;
                 }

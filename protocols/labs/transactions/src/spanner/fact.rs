@@ -18,12 +18,12 @@ pub enum Fact {
     #[values(group + 1)]
     #[role(REPLICA_ROLE)]
     #[minor]
-    Keeps { group: u16 },
+    Replica { group: u16 },
     #[says("replica {me} starts an election in group {}", group + 1)]
     #[values(group + 1, ballot.round)]
     #[role(CANDIDATE_ROLE)]
     #[minor]
-    Stands { group: u16, ballot: Ballot },
+    Candidate { group: u16, ballot: Ballot },
     #[says("{me} becomes the leader of group {} and will assign timestamps after {after}", group + 1)]
     #[values(group + 1, ballot.round, time_in_micros(*after))]
     #[role(LEADER_ROLE)]
@@ -56,7 +56,7 @@ pub enum Fact {
     #[says("leader {me} aborts transaction “{txn}” and releases its locks because the client has timed out")]
     #[values(txn)]
     #[matters]
-    Silent { txn: TransactionAttempt },
+    ClientTimeout { txn: TransactionAttempt },
 
     /// The group's Paxos log has committed the prepare record of `txn`, with prepare timestamp `at`.
     #[says("leader {me} prepares transaction “{txn}” with prepare timestamp {at}")]
@@ -66,7 +66,7 @@ pub enum Fact {
     #[says("leader {me} assigns commit timestamp {at} to transaction “{txn}”")]
     #[values(txn, time_in_micros(*at))]
     #[matters]
-    Stamps { txn: TransactionAttempt, at: Time },
+    Timestamped { txn: TransactionAttempt, at: Time },
     /// The coordinator acknowledged the commit to the client. `waited` is the time since it chose the commit timestamp.
     #[says(
         "leader {me} acknowledges transaction “{txn}” to client {}, {} ms after choosing its timestamp",
@@ -75,11 +75,11 @@ pub enum Fact {
     )]
     #[values(txn, waited.0 / 1_000)]
     #[matters]
-    Released { txn: TransactionAttempt, waited: Span },
+    Acknowledged { txn: TransactionAttempt, waited: Span },
     /// The leader applied a committed write: `txn` added `amount` to `account` at commit timestamp `at`.
     #[says("leader {me} changes the balance of account “{account}” by {:+} for transaction “{txn}” at timestamp {at}", amount.0)]
     #[values(account, txn, time_in_micros(*at))]
-    Books { account: Account, txn: TransactionAttempt, amount: Coins, at: Time },
+    Applied { account: Account, txn: TransactionAttempt, amount: Coins, at: Time },
     #[says("leader {me} discards its part of the aborted transaction “{txn}”")]
     #[values(txn)]
     #[matters]
@@ -90,10 +90,10 @@ pub enum Fact {
     )]
     #[values(client, time_in_micros(*at), time_in_micros(*safe))]
     #[matters]
-    Later { client: ActorId, at: Time, safe: Time },
+    ReadDelayed { client: ActorId, at: Time, safe: Time },
     #[says("replica {me} serves client {client}'s read of account “{account}” at timestamp {at}")]
     #[values(account, client, time_in_micros(*at))]
-    Shows { account: Account, client: ActorId, at: Time },
+    ReadServed { account: Account, client: ActorId, at: Time },
 
     #[transparent]
     Client(ClientFact),

@@ -2,7 +2,7 @@
 
 use sim::prelude::figures::*;
 
-const LATENCY_CURVE_NAME: &str = "a write";
+const LATENCY_CURVE_NAME: &str = "write latency";
 /// The x-axis labels of the write latency figure, one for each replica configuration taken from table 3 of the Spanner paper.
 /// `SETTINGS_PER_LATENCY_TABLE_ROW` holds the settings for each.
 const LATENCY_TABLE_LABELS: [&str; 4] = ["1 replica, no commit wait", "1", "3", "5"];
@@ -29,9 +29,9 @@ sim::figures! {
 /// milliseconds, or `None` if it did not succeed. `settings` holds overrides such as `replicas=3`.
 fn commit_latency_ms(settings: &str) -> Option<f64> {
     let trace = Experiment::new(&super::LAB)
-        .set("load=off groups=1 latency_min=100us latency_max=100us work=0s")
+        .set("load=off groups=1 latency_min=100us latency_max=100us processing_time=0s")
         .set(settings)
-        .command("3s add c1 ann 10")
+        .command("3s deposit c1 ann 10")
         .run(Span::secs(6));
     let commit = trace.timeline.operations.iter().find(|operation| operation.is_ok())?;
     // Subtract the round trip of the read that precedes the commit.
@@ -40,7 +40,8 @@ fn commit_latency_ms(settings: &str) -> Option<f64> {
 
 fn measure_write_latency(row_index: u32) -> Vec<CurvePoint> {
     let row = SETTINGS_PER_LATENCY_TABLE_ROW.get(row_index as usize);
-    let took = row.and_then(|row| commit_latency_ms(&format!("doubt=7ms sync_min=9ms sync_max=9ms {row}")));
+    let took =
+        row.and_then(|row| commit_latency_ms(&format!("uncertainty=7ms sync_min=9ms sync_max=9ms {row}")));
     took.map(|took| (0, f64::from(row_index), took)).into_iter().collect()
 }
 
@@ -60,7 +61,9 @@ mod tests {
     /// Section 4.2.1: “the expected wait is at least 2ε”. With a constant ε, it is exactly 2ε.
     #[test]
     fn commit_wait_is_twice_the_uncertainty() {
-        for (doubt, expected) in [("doubt=20ms", 40.0), ("doubt=50ms", 100.0), ("doubt=250ms", 500.0)] {
+        for (doubt, expected) in
+            [("uncertainty=20ms", 40.0), ("uncertainty=50ms", 100.0), ("uncertainty=250ms", 500.0)]
+        {
             let ours = commit_latency_ms(&format!("{doubt} lease=5s sync_min=0s sync_max=0s")).unwrap();
             assert!((ours - expected - 0.2).abs() < 0.01, "{doubt}: {ours}");
         }

@@ -7,32 +7,32 @@ use crate::bank::ClientFact;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
 pub enum Invariant {
     /// No transaction is committed in one group and aborted in another.
-    #[always("atomic")]
-    Atomicity,
+    #[always]
+    Atomic,
     /// Once an account has been read at a timestamp, no write to it commits at or before that timestamp (Corbett et al.
     /// 2012, section 4.1.3).
-    #[always("snapshots stay")]
-    SnapshotReadsAreRepeatable,
+    #[always]
+    StableSnapshots,
     /// Successive writes to an account get increasing timestamps, even across leader changes (Corbett et al. 2012,
     /// section 4.1.2).
-    #[always("times rise")]
-    WriteTimestampsIncrease,
+    #[always]
+    MonotonicTimestamps,
     /// A read waits because its timestamp is later than the replica's safe time.
-    #[sometimes("a read waits for safe time", when = Fact::Later { .. })]
-    SometimesSafeTimeWait,
+    #[sometimes(when = Fact::ReadDelayed { .. })]
+    ReadWaitsForSafeTime,
     /// A new leader finds a prepared transaction in the log and asks the coordinator for the outcome.
-    #[sometimes("a prepared transaction outlives its leader", when = Fact::Inherits { .. })]
-    SometimesLeaderInheritsPreparedTransaction,
+    #[sometimes(when = Fact::Inherits { .. })]
+    PreparedOutlivesLeader,
     /// An older transaction aborts a younger one that holds a lock it needs (wound-wait).
-    #[sometimes("an older transaction takes a lock away", when = Fact::Wounds { .. })]
-    SometimesWoundWaitAbort,
+    #[sometimes(when = Fact::Wounds { .. })]
+    WoundWaitAbort,
     /// A group that has prepared a transaction learns that the transaction was aborted.
-    #[sometimes("a transaction is aborted in a group that was prepared", when = Fact::Drops { .. })]
-    SometimesPreparedTransactionAborts,
+    #[sometimes(when = Fact::Drops { .. })]
+    AbortAfterPrepare,
     /// A replica group holds a second leader election.
-    #[sometimes("a group gets another leader", when = Fact::Leads { ballot: Ballot { round: 2.., .. }, .. })]
-    SometimesLeaderReelection,
+    #[sometimes(when = Fact::Leads { ballot: Ballot { round: 2.., .. }, .. })]
+    LeaderChange,
     /// A client gives up on a request without learning its outcome.
-    #[sometimes("a client gives up", when = Fact::Client(ClientFact::GaveUp { .. }))]
-    SometimesClientGivesUp,
+    #[sometimes(when = Fact::Client(ClientFact::GaveUp { .. }))]
+    ClientGivesUp,
 }

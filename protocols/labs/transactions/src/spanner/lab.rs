@@ -1,6 +1,6 @@
 //! The lab's metadata: its description, commands, fault model, guarantees and layout.
 
-use super::Invariant::{Atomicity, SnapshotReadsAreRepeatable, WriteTimestampsIncrease};
+use super::Invariant::{Atomic, MonotonicTimestamps, StableSnapshots};
 use super::{Invariant, ReadMode, Settings};
 use sim::lab::relation::Relation;
 use sim::prelude::*;
@@ -23,12 +23,16 @@ pub(super) const ABOUT: LabDescription = LabDescription {
 
 pub(super) const USER_COMMANDS: &[CommandSpec] = &[
     CommandSpec::request(
-        "take",
+        "withdraw",
         "withdraw c1 ann 60",
         "The client withdraws money from an account if the household's two accounts cover the amount.",
     ),
-    CommandSpec::request("add", "deposit c1 ann 20", "The client deposits money into an account."),
-    CommandSpec::request("pay", "transfer c1 ann→bob 20", "The client transfers money between two accounts."),
+    CommandSpec::request("deposit", "deposit c1 ann 20", "The client deposits money into an account."),
+    CommandSpec::request(
+        "transfer",
+        "transfer c1 ann→bob 20",
+        "The client transfers money between two accounts.",
+    ),
     CommandSpec::request(
         "read",
         "read c1 ann [to n2]",
@@ -47,13 +51,13 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 /// are not strictly serializable.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
-    let fresh = (settings.looks == ReadMode::Strong).then_some("strict-serializable");
-    let invariants = [Atomicity, SnapshotReadsAreRepeatable, WriteTimestampsIncrease].map(Invariant::name);
+    let fresh = (settings.read_mode == ReadMode::Strong).then_some("strict-serializable");
+    let invariants = [Atomic, StableSnapshots, MonotonicTimestamps].map(Invariant::name);
     let names = fresh.into_iter().chain(["serializable"]).chain(invariants);
     let mut claims: Vec<GuaranteeClaim> = names.map(|name| GuaranteeClaim::always(name, faults)).collect();
     if settings.timeouts_allow_progress() {
         // A client that has just given up waits for its think time before it sends another request.
-        let within = settings.recovery_time_bound() + settings.think * 2;
+        let within = settings.recovery_time_bound() + settings.think_time * 2;
         claims.push(GuaranteeClaim::liveness(within, false, faults));
     }
     claims
@@ -93,7 +97,7 @@ mod tests {
         let first = |parameters: &Parameters| claimed_guarantees(&Settings::read(parameters))[0].guarantee;
         assert_eq!(first(&parameters), "strict-serializable");
         assert!(Settings::read(&parameters).timeouts_allow_progress());
-        parameters.assign("looks=past").unwrap();
+        parameters.assign("read_mode=stale").unwrap();
         assert_eq!(first(&parameters), "serializable");
     }
 }

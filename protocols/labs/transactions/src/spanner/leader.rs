@@ -200,6 +200,6 @@ impl Leader {
         self.send_appends(false, core, context);
         let due = due.into_iter().chain(core.time_until_read_servable(context)).min();
         let deadline = due.map(|left| context.monotonic_time() + left);
-        self.timestamp_wait_timer.set(Timer::TimestampWaitEnded, deadline, context);
+        self.timestamp_wait_timer.set(Timer::CommitWait, deadline, context);
     }
 }

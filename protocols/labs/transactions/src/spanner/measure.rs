@@ -8,18 +8,18 @@ use sim::{count_facts, sample_facts};
 sim::measures! {
     |trace, end|
     let (answers, refused) = views_and_metrics::stats_and_reject_percent(trace, end);
-    let commit_waits = sample_facts!(trace, Fact::Released { waited, .. } => (waited.0 / 1_000) as f64 / 1e3);
+    let commit_waits = sample_facts!(trace, Fact::Acknowledged { waited, .. } => (waited.0 / 1_000) as f64 / 1e3);
 
     /// Responses per second, including rejections.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// Share of responses that were rejections.
-    refused in "%" = refused;
+    rejected in "%" = refused;
     /// Mean time from choosing a transaction's commit timestamp to acknowledging the commit.
-    waited in "ms" = commit_waits.mean();
+    commit_wait in "ms" = commit_waits.mean();
     /// Number of times that an older transaction aborted a younger one to take its locks (wound-wait).
     wounded = count_facts!(trace, Fact::Wounds { .. });
     /// Number of times that a read had to wait for a replica's safe time.
-    read_later = count_facts!(trace, Fact::Later { .. });
+    delayed_reads = count_facts!(trace, Fact::ReadDelayed { .. });
     /// Median time from request to response.
     latency_p50 in "ms" = answers.latency_percentile_ms(50);
     /// 99th percentile of the time from request to response.

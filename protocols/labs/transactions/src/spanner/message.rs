@@ -74,7 +74,7 @@ pub enum Message {
     #[says("snapshot read")]
     #[detail("read {} at timestamp {at}", format_accounts(accounts))]
     #[asks]
-    Look { number: u64, at: Time, accounts: Arc<[Account]> },
+    SnapshotRead { number: u64, at: Time, accounts: Arc<[Account]> },
     #[says("{}", answer.label())]
     #[detail("{}", answer.detail())]
     Reply { number: u64, answer: AttemptResponse },
@@ -87,14 +87,14 @@ pub enum Message {
     Prepared { txn: TransactionAttempt, primary: Account, by: ActorId, at: Option<Time> },
     #[says("{}", if at.is_some() { "commit" } else { "abort" })]
     #[detail("{}", describe_decision(txn, *at))]
-    Settled { txn: TransactionAttempt, at: Option<Time> },
+    Decision { txn: TransactionAttempt, at: Option<Time> },
 
     /// A candidate requests a vote in `ballot`, and the voter's log from index `from`. `holds` is the candidate's current ballot
     /// if it is already the leader and is only moving to a higher one. Voters then need not wait for its lease to expire.
     #[says("request vote")]
     #[detail("requests a vote in ballot {ballot}")]
     #[asks]
-    Elect { ballot: Ballot, holds: Option<Ballot>, from: u64 },
+    RequestVote { ballot: Ballot, holds: Option<Ballot>, from: u64 },
     #[says("vote")]
     #[detail(
         "grants a vote in ballot {ballot}; the voter's log has {}{}",
@@ -105,12 +105,12 @@ pub enum Message {
     /// Refuses a vote, because a lease granted to another leader lasts until `until`.
     #[says("lease active")]
     #[detail("cannot vote until {until}, when another leader's lease expires")]
-    Later { until: Time },
+    LeaseActive { until: Time },
     /// Rejects a message, because the replica has promised the higher ballot `promised`. `accepted` is the ballot of the last
     /// leader whose log the replica accepted.
     #[says("stale ballot")]
     #[detail("rejected because the replica has promised ballot {promised}")]
-    Outdated { promised: Ballot, accepted: Ballot },
+    StaleBallot { promised: Ballot, accepted: Ballot },
 
     /// The leader of `ballot` asks a follower to append `records` after the first `from` records of its log. `chosen` is the
     /// commit index, and a follower that has applied that many records may serve reads at timestamps up to `safe`. `sent` is the
@@ -125,11 +125,11 @@ pub enum Message {
     #[says("ack")]
     #[detail("acknowledges {} and extends the leader's lease", pluralize(*length, "log record"))]
     #[routine(*idle)]
-    Stored { ballot: Ballot, length: u64, sent: Time, idle: bool },
+    Ack { ballot: Ballot, length: u64, sent: Time, idle: bool },
     #[says("missing records")]
     #[detail("requests the log records after index {from}")]
     #[asks]
-    Lacks { ballot: Ballot, from: u64 },
+    CatchUp { ballot: Ballot, from: u64 },
 }
 
 fn describe_prepare_vote(txn: &TransactionAttempt, prepare_timestamp: Option<Time>) -> String {

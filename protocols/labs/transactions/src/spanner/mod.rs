@@ -99,21 +99,15 @@ pub enum Actor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Timer)]
 pub enum Timer {
     /// The election timeout: a replica has not heard from a leader.
-    #[named("stand")]
-    ElectionTimeout,
+    Election,
     /// Fires when the leader is due to send its next heartbeat, which renews its lease.
-    #[named("beat")]
     Heartbeat,
     /// A commit wait has ended, or a queued read's timestamp has been reached.
     #[shown]
-    #[named("pass")]
-    TimestampWaitEnded,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    CommitWait,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(

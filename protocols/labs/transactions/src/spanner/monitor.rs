@@ -36,12 +36,12 @@ impl sim::Monitor<Spanner> for Monitor {
     fn on_fact(&mut self, _: Time, _: ActorId, fact: &Fact, _: Option<&Actor>, report: &mut MonitorReport) {
         Invariant::report_coverage(fact, report);
         match fact {
-            Fact::Books { account, txn, at, .. } => {
+            Fact::Applied { account, txn, at, .. } => {
                 self.on_write(*account, txn, *at, report);
                 self.check_groups_agree_on_outcome(txn, Some(*at), report);
             }
             Fact::Drops { txn } => self.check_groups_agree_on_outcome(txn, None, report),
-            Fact::Shows { account, client, at } => {
+            Fact::ReadServed { account, client, at } => {
                 let history = self.account_mut(*account);
                 if *at >= history.highest_read_timestamp {
                     (history.highest_read_timestamp, history.highest_reader) = (*at, Some(*client));
@@ -74,7 +74,7 @@ impl Monitor {
                 "transaction “{txn}” wrote to account “{account}” at timestamp {at}, although an earlier \
                  write already had timestamp {last}"
             );
-            report.violation(Invariant::WriteTimestampsIncrease, sentence);
+            report.violation(Invariant::MonotonicTimestamps, sentence);
             let mut outcomes = self.commit_timestamp_by_attempt.iter();
             let earlier = outcomes.find(|&(other, outcome)| other != txn && *outcome == Some(last));
             report.concerns(&(
@@ -88,7 +88,7 @@ impl Monitor {
                 "a client read account “{account}” at timestamp {shown}, and transaction “{txn}” then \
                  wrote to it at timestamp {at}"
             );
-            report.violation(Invariant::SnapshotReadsAreRepeatable, sentence);
+            report.violation(Invariant::StableSnapshots, sentence);
             report.concerns(&(account, name_and_client(txn), reader));
         }
     }
@@ -107,7 +107,7 @@ impl Monitor {
                 |at: Option<_>| at.map_or("aborted".into(), |at| format!("committed at timestamp {at}"));
             let (first, second) = (describe(before), describe(commit_timestamp));
             let sentence = format!("transaction “{txn}” was {first} in one group but {second} in another");
-            report.violation(Invariant::Atomicity, sentence);
+            report.violation(Invariant::Atomic, sentence);
             report.concerns(&name_and_client(txn));
         }
     }
@@ -143,26 +143,26 @@ mod tests {
     }
 
     fn books(account: Account, number: u64, at: u64) -> Fact {
-        Fact::Books { account, txn: txn(number), amount: Coins(1), at: Time::millis(at) }
+        Fact::Applied { account, txn: txn(number), amount: Coins(1), at: Time::millis(at) }
     }
 
     #[test]
     fn detects_a_partial_commit() {
         let whole = [books(ANN, 1, 10), books(BOB, 1, 10), books(ANN, 1, 10)];
         assert!(after(&whole).is_empty(), "the next leader says it again");
-        assert_eq!(after(&[books(ANN, 1, 10), Fact::Drops { txn: txn(1) }]), [Invariant::Atomicity.name()]);
-        assert_eq!(after(&[books(ANN, 1, 10), books(BOB, 1, 11)]), [Invariant::Atomicity.name()]);
+        assert_eq!(after(&[books(ANN, 1, 10), Fact::Drops { txn: txn(1) }]), [Invariant::Atomic.name()]);
+        assert_eq!(after(&[books(ANN, 1, 10), books(BOB, 1, 11)]), [Invariant::Atomic.name()]);
     }
 
     #[test]
     fn detects_a_changed_snapshot_and_unordered_timestamps() {
-        let shows = |at| Fact::Shows { account: ANN, client: ActorId::client(1), at: Time::millis(at) };
+        let shows = |at| Fact::ReadServed { account: ANN, client: ActorId::client(1), at: Time::millis(at) };
         assert!(after(&[books(ANN, 1, 10), shows(10), books(ANN, 1, 10), books(ANN, 2, 11)]).is_empty());
-        assert_eq!(after(&[shows(10), books(ANN, 1, 10)]), [Invariant::SnapshotReadsAreRepeatable.name()]);
+        assert_eq!(after(&[shows(10), books(ANN, 1, 10)]), [Invariant::StableSnapshots.name()]);
         for at in [9, 10] {
             assert_eq!(
                 after(&[books(ANN, 1, 10), books(ANN, 2, at)]),
-                [Invariant::WriteTimestampsIncrease.name()]
+                [Invariant::MonotonicTimestamps.name()]
             );
         }
     }

@@ -5,15 +5,16 @@ use sim::Parameters;
 
 /// Returns a warning for each combination of settings that conflict, as a sentence that says how the run is affected.
 pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
-    let Settings { lease, doubt, heartbeat, looks, ago, potholes, .. } = Settings::read(parameters);
+    let Settings { lease, uncertainty, heartbeat, read_mode, staleness, potholes, .. } =
+        Settings::read(parameters);
     let defaults = Settings::read(&Parameters::defaults(Settings::PARAMETERS));
-    let is_lease_unusable = lease <= doubt * 2 && !potholes.doubt_too_small;
+    let is_lease_unusable = lease <= uncertainty * 2 && !potholes.uncertainty_too_small;
     sim::notes! {
         is_lease_unusable =>
-            "lease={lease} is not more than twice uncertainty={doubt}, so no leader can ever use its lease.",
+            "lease={lease} is not more than twice uncertainty={uncertainty}, so no leader can ever use its lease.",
         !is_lease_unusable && heartbeat >= lease =>
             "heartbeat={heartbeat} is not shorter than lease={lease}, so each lease expires before it is renewed.",
-        looks == ReadMode::Strong && ago != defaults.ago =>
-            "staleness={ago} has no effect with read_mode=strong, because reads see the latest data.",
+        read_mode == ReadMode::Strong && staleness != defaults.staleness =>
+            "staleness={staleness} has no effect with read_mode=strong, because reads see the latest data.",
     }
 }

@@ -74,11 +74,11 @@ impl Replica {
         // has certainly expired.
         let lease_vote_expiry = is_restart.then(|| truetime_now(context).latest + context.settings().lease);
         let group = groups.group_of_node(me);
-        context.report_fact(Fact::Keeps { group });
+        context.report_fact(Fact::Replica { group });
         let core = ReplicaCore::new(disk);
         let replica = Self { group, core, role: Role::Follows, lease_vote_expiry, highest_round_seen: 0 };
         if groups.index_in_group(me) == 0 && !is_restart {
-            context.set_timer(Timer::ElectionTimeout, Span::ZERO);
+            context.set_timer(Timer::Election, Span::ZERO);
         } else {
             replica.reset_election_timer(context);
         }
@@ -96,7 +96,7 @@ impl Replica {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => self.on_message(from, message, context),
-            Event::Timer(Timer::ElectionTimeout) => self.on_election_timeout(context),
+            Event::Timer(Timer::Election) => self.on_election_timeout(context),
             Event::Timer(Timer::Heartbeat) => self.send_heartbeat(context),
             Event::Synced(sync) => {
                 self.core.unsynced.on_synced(sync);
@@ -107,7 +107,7 @@ impl Replica {
                     _ => {}
                 }
             }
-            Event::Timer(Timer::TimestampWaitEnded) if let Role::Leads(it) = &mut self.role => {
+            Event::Timer(Timer::CommitWait) if let Role::Leads(it) = &mut self.role => {
                 it.on_timestamp_wait_timer()
             }
             _ => {}
@@ -119,7 +119,7 @@ impl Replica {
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
         match message {
-            Message::Elect { ballot, holds, from: index } => {
+            Message::RequestVote { ballot, holds, from: index } => {
                 self.on_vote_request(from, ballot, holds, index, context)
             }
             Message::Vote { ballot, accepted: accepted_ballot, length: record_count, records } => {
@@ -127,8 +127,8 @@ impl Replica {
                 let log = ReportedLogSuffix { accepted_ballot, record_count, first_index, records };
                 self.on_vote(from, ballot, log, context);
             }
-            Message::Later { until } => self.on_lease_vote_refusal(until, context),
-            Message::Outdated { promised, accepted } => self.on_stale_ballot(promised, accepted, context),
+            Message::LeaseActive { until } => self.on_lease_vote_refusal(until, context),
+            Message::StaleBallot { promised, accepted } => self.on_stale_ballot(promised, accepted, context),
             Message::Append { ballot, from: first_index, records, chosen, safe, sent } => {
                 if ballot < self.core.disk.promised {
                     return self.reject_stale_ballot(from, self.core.disk.promised, context);
@@ -140,15 +140,15 @@ impl Replica {
                     self.core.serve_reads_within_safe_time(context);
                 }
             }
-            Message::Stored { ballot, length, sent, .. } => {
+            Message::Ack { ballot, length, sent, .. } => {
                 let Some(leader) = self.as_leader_in_ballot(ballot) else { return };
                 leader.on_append_ack(from, length, sent, context);
             }
-            Message::Lacks { ballot, from: first_index } => {
+            Message::CatchUp { ballot, from: first_index } => {
                 let Some(leader) = self.as_leader_in_ballot(ballot) else { return };
                 leader.on_missing_records(from, first_index);
             }
-            Message::Look { number, at, accounts } => {
+            Message::SnapshotRead { number, at, accounts } => {
                 if let Some(leader) = self.as_leader() {
                     context.rule("lead", || {
 let (ballot, until) = (self.core.disk.accepted, leader.lease_expiry());
@@ -193,7 +193,7 @@ format!("handles {from}'s read as the leader of ballot {ballot}, with a lease un
     fn reset_election_timer(&self, context: &mut Context<'_>) {
         let beat = context.settings().heartbeat;
         let jitter = Span(context.new_rng().random_below(beat.0 * 4));
-        context.set_timer(Timer::ElectionTimeout, beat * 4 + jitter);
+        context.set_timer(Timer::Election, beat * 4 + jitter);
     }
 
     fn on_election_timeout(&mut self, context: &mut Context<'_>) {
@@ -201,7 +201,7 @@ format!("handles {from}'s read as the leader of ballot {ballot}, with a lease un
             _ if self.as_leader().is_some() => {}
             Some(left) => {
                 let jitter = Span(context.new_rng().random_below(context.settings().heartbeat.0));
-                context.set_timer(Timer::ElectionTimeout, left + jitter);
+                context.set_timer(Timer::Election, left + jitter);
             }
             None => self.start_election(None, context),
         }
@@ -214,7 +214,7 @@ format!("handles {from}'s read as the leader of ballot {ballot}, with a lease un
         let (groups, me, disk) = (context.settings().group_layout(), context.me(), &self.core.disk);
         self.highest_round_seen = self.highest_round_seen.max(disk.promised.round) + 1;
         let (ballot, from) = (Ballot::new(self.highest_round_seen, me), disk.applied);
-        context.report_fact(Fact::Stands { group: groups.group_of_node(me), ballot });
+        context.report_fact(Fact::Candidate { group: groups.group_of_node(me), ballot });
         let lease = self.lease_vote_expiry.filter(|until| !truetime_now(context).is_definitely_after(*until));
         context.rule("elect", || match held_ballot {
 None if let Some(until) = lease => format!("hears from no leader and asks for votes in ballot {ballot}, although a lease that it granted can \
@@ -226,7 +226,7 @@ None if let Some(until) = lease => format!("hears from no leader and asks for vo
         });
         self.role = Role::Stands(Candidacy { ballot, has_won_election: false, votes: SortedMap::new() });
         let others = groups.members(groups.group_of_node(me)).filter(|other| *other != me);
-        context.broadcast(others, &Message::Elect { ballot, holds: held_ballot, from });
+        context.broadcast(others, &Message::RequestVote { ballot, holds: held_ballot, from });
         self.reset_election_timer(context);
         self.count_votes(context);
     }
@@ -260,7 +260,7 @@ None if let Some(until) = lease => format!("hears from no leader and asks for vo
                         "refuses to vote for {from}, because the lease that it granted lasts until {until}"
                     )
                 });
-                return context.send(from, Message::Later { until });
+                return context.send(from, Message::LeaseActive { until });
             }
             let clock = truetime_now(context);
             context.rule("vote", || match self.lease_vote_expiry.filter(|until| !is_its_own && !clock.is_definitely_after(*until)) {
@@ -278,15 +278,15 @@ None if let Some(until) = lease => format!("hears from no leader and asks for vo
 
     fn reject_stale_ballot(&self, from: ActorId, promised: Ballot, context: &mut Context<'_>) {
         let accepted = self.core.disk.accepted;
-        self.core.unsynced.send_after_sync(from, Message::Outdated { promised, accepted }, context);
+        self.core.unsynced.send_after_sync(from, Message::StaleBallot { promised, accepted }, context);
     }
 
     fn step_down(&mut self, context: &mut Context<'_>) {
         if !matches!(self.role, Role::Follows) {
             self.role = Role::Follows;
             context.cancel_timer(Timer::Heartbeat);
-            context.cancel_timer(Timer::TimestampWaitEnded);
-            context.report_fact(Fact::Keeps { group: self.group });
+            context.cancel_timer(Timer::CommitWait);
+            context.report_fact(Fact::Replica { group: self.group });
         }
         self.reset_election_timer(context);
     }
@@ -340,7 +340,7 @@ None if let Some(until) = lease => format!("hears from no leader and asks for vo
     }
 
     fn become_leader(&mut self, context: &mut Context<'_>) {
-        context.cancel_timer(Timer::ElectionTimeout);
+        context.cancel_timer(Timer::Election);
         self.role = Role::Leads(Box::new(Leader::from_election_win(&mut self.core, context)));
         self.send_heartbeat(context);
     }
@@ -361,7 +361,7 @@ None if let Some(until) = lease => format!("hears from no leader and asks for vo
         self.step_down(context);
         let left = TrueTime::remaining_commit_wait(truetime_now(context), until, 0).unwrap_or_default();
         let jitter = Span(context.new_rng().random_below(context.settings().heartbeat.0 * 2));
-        context.set_timer(Timer::ElectionTimeout, left + jitter);
+        context.set_timer(Timer::Election, left + jitter);
     }
 
     /// Handles a rejection from a replica that has promised the higher ballot `promised`. A leader steps down if `accepted` shows
@@ -394,7 +394,7 @@ None if let Some(until) = lease => format!("hears from no leader and asks for vo
         let known = if is_new { disk.applied } else { disk.log.len() };
         self.step_down(context);
         let Some(skip) = known.checked_sub(first_index) else {
-            return context.send(leader, Message::Lacks { ballot, from: known });
+            return context.send(leader, Message::CatchUp { ballot, from: known });
         };
         let records = records.get(usize::try_from(skip).unwrap_or(usize::MAX)..).unwrap_or_default();
         let idle = !is_new && records.is_empty();
@@ -410,6 +410,6 @@ None if let Some(until) = lease => format!("hears from no leader and asks for vo
         }
         self.lease_vote_expiry = Some(truetime_now(context).latest + context.settings().lease);
         let length = self.core.disk.log.len();
-        self.core.unsynced.send_after_sync(leader, Message::Stored { ballot, length, sent, idle }, context);
+        self.core.unsynced.send_after_sync(leader, Message::Ack { ballot, length, sent, idle }, context);
     }
 }

@@ -78,7 +78,7 @@ impl ReplicaCore {
             Commit { txn, books, at } => (txn, books, *at),
         };
         for &(account, amount) in books.iter() {
-            context.report_fact(Fact::Books { account, txn: txn.clone(), amount, at });
+            context.report_fact(Fact::Applied { account, txn: txn.clone(), amount, at });
         }
     }
 
@@ -96,7 +96,7 @@ impl ReplicaCore {
         self.serve_reads_within_safe_time(context);
         if self.pending_reads.iter().any(|reader| reader.client == client) {
             let safe = self.safe;
-            context.report_fact(Fact::Later { client, at, safe });
+            context.report_fact(Fact::ReadDelayed { client, at, safe });
             context.rule("read", || format!("delays the read from {client}, because its timestamp ({at}) is after the safe time ({safe})"));
         }
     }
@@ -107,7 +107,7 @@ impl ReplicaCore {
         let servable = self.pending_reads.extract_if(.., |reader| reader.at <= safe);
         for PendingRead { client, number, at, accounts } in servable {
             for account in accounts.iter() {
-                context.report_fact(Fact::Shows { account: *account, client, at });
+                context.report_fact(Fact::ReadServed { account: *account, client, at });
             }
             context.rule("read", || format!("serves {client}'s read of {}, because its timestamp ({at}) is not after the safe time ({safe}){}", join_as_prose_list(accounts.iter()), describe_omitted_write(&self.disk, at, &accounts).unwrap_or_default()));
             let answer = AttemptResponse::Seen { cells: self.disk.store.snapshot_at(at, &accounts) };

@@ -20,12 +20,12 @@ fn find_violations_in_durable_state<'a>(
                  an earlier timestamp",
                 pair[0].txn, pair[1].txn
             );
-            violations.push((Invariant::WriteTimestampsIncrease, sentence));
+            violations.push((Invariant::MonotonicTimestamps, sentence));
         }
         for version in versions {
             if committed.insert(&version.txn, version.at).is_some_and(|before| before != version.at) {
                 let sentence = format!("transaction “{}” has two different commit timestamps", version.txn);
-                violations.push((Invariant::Atomicity, sentence));
+                violations.push((Invariant::Atomic, sentence));
             }
         }
     }
@@ -33,7 +33,7 @@ fn find_violations_in_durable_state<'a>(
         let LogRecord::Settle { txn, at: None } = record else { continue };
         if committed.contains_key(txn) {
             let sentence = format!("transaction “{txn}” was committed in one group but aborted in another");
-            violations.push((Invariant::Atomicity, sentence));
+            violations.push((Invariant::Atomic, sentence));
         }
     }
     violations
@@ -79,14 +79,14 @@ mod tests {
     #[test]
     fn timestamps_that_do_not_rise_are_found() {
         assert!(found(&[&[commit(1, 0, 10), commit(2, 0, 11)]]).is_empty());
-        assert_eq!(found(&[&[commit(1, 0, 10), commit(2, 0, 10)]]), [Invariant::WriteTimestampsIncrease]);
+        assert_eq!(found(&[&[commit(1, 0, 10), commit(2, 0, 10)]]), [Invariant::MonotonicTimestamps]);
     }
 
     #[test]
     fn groups_that_disagree_about_a_transaction_are_found() {
         assert!(found(&[&[commit(1, 0, 10)], &[commit(1, 1, 10)]]).is_empty());
-        assert_eq!(found(&[&[commit(1, 0, 10)], &[commit(1, 1, 11)]]), [Invariant::Atomicity]);
+        assert_eq!(found(&[&[commit(1, 0, 10)], &[commit(1, 1, 11)]]), [Invariant::Atomic]);
         let abort = LogRecord::Settle { txn: txn(1), at: None };
-        assert_eq!(found(&[&[commit(1, 0, 10)], &[abort]]), [Invariant::Atomicity]);
+        assert_eq!(found(&[&[commit(1, 0, 10)], &[abort]]), [Invariant::Atomic]);
     }
 }

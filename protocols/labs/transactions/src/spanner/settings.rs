@@ -1,6 +1,6 @@
 //! The lab's settings, its injectable bugs, and the time bounds derived from them.
 
-use super::Invariant::{Atomicity, SnapshotReadsAreRepeatable, WriteTimestampsIncrease};
+use super::Invariant::{Atomic, MonotonicTimestamps, StableSnapshots};
 use super::groups::GroupLayout;
 use crate::bank::Coins;
 use crate::household::WorkloadMix;
@@ -12,9 +12,7 @@ use sim::prelude::*;
 /// Whether a read-only transaction reads at the current time or at a past timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Choice)]
 pub enum ReadMode {
-    #[named("now")]
     Strong,
-    #[named("past")]
     Stale,
 }
 
@@ -35,20 +33,20 @@ pub struct Settings {
     pub households: u32,
     /// Initial balance of each account. A household has two accounts and may spend their combined balance.
     #[count(100, 0..=100_000, "coins")]
-    pub opening: Coins,
+    pub initial_balance: Coins,
     /// The largest possible clock error in either direction (ε in the Spanner paper). Each clock is off by an unknown
     /// amount within this bound.
     #[span(50ms, 0s..=10s)]
-    pub doubt: Span,
+    pub uncertainty: Span,
     /// Which timestamp a read-only transaction uses. With “strong”, it reads the latest data. With “stale”, it reads at
     /// a past timestamp, which any replica in contact with its leader can serve without waiting.
     #[choice]
     #[live]
-    pub looks: ReadMode,
+    pub read_mode: ReadMode,
     /// How far in the past a stale read's timestamp is.
     #[span(1s, 0s..=600s)]
     #[live]
-    pub ago: Span,
+    pub staleness: Span,
     /// How long a replica refuses to vote for another candidate after hearing from its leader. The lease must be longer
     /// than twice the clock uncertainty.
     #[span(1s, 20ms..=60s)]
@@ -59,7 +57,7 @@ pub struct Settings {
     /// How long a leader waits to hear from a transaction's client before it aborts the transaction and releases its
     /// locks.
     #[span(700ms, 50ms..=600s)]
-    pub patience: Span,
+    pub transaction_timeout: Span,
     #[common]
     pub latency_min: Span,
     #[common]
@@ -69,17 +67,17 @@ pub struct Settings {
     #[common]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common(500ms)]
-    pub think: Span,
+    pub think_time: Span,
     #[common]
     pub reads_share: u64,
     #[common(300ms)]
     pub timeout: Span,
     #[common(8s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -96,33 +94,33 @@ pub struct Potholes {
         "Clock uncertainty is understated",
         "strict-serializable",
         "serializable",
-        WriteTimestampsIncrease,
-        SnapshotReadsAreRepeatable,
-        Atomicity
+        MonotonicTimestamps,
+        StableSnapshots,
+        Atomic
     )]
-    pub doubt_too_small: bool,
+    pub uncertainty_too_small: bool,
     /// A new leader advances the safe time to the start of its lease, although a transaction prepared by an earlier
     /// leader may still commit before that time.
     #[breaks(
         "Safe time ignores prepared transactions",
         "strict-serializable",
         "serializable",
-        SnapshotReadsAreRepeatable
+        StableSnapshots
     )]
-    pub lease_start_is_safe: bool,
+    pub safe_time_ignores_prepared: bool,
     /// Replicas vote for a new leader before the old leader's lease has expired.
     #[breaks(
         "Election during the old lease",
         "strict-serializable",
         "serializable",
-        WriteTimestampsIncrease,
-        SnapshotReadsAreRepeatable,
-        Atomicity
+        MonotonicTimestamps,
+        StableSnapshots,
+        Atomic
     )]
     pub old_lease_ignored: bool,
     /// A leader advances the safe time only when it has a record to log, so reads at an idle group are left waiting.
     #[breaks("Safe time stalls in idle groups", "progress")]
-    pub idle_says_nothing: bool,
+    pub safe_time_stalls: bool,
 }
 
 impl Settings {
@@ -131,27 +129,31 @@ impl Settings {
     }
 
     pub fn workload_mix(&self) -> WorkloadMix {
-        let Self { clients, households, reads_share, opening, .. } = *self;
-        WorkloadMix { clients, households, reads_share, opening }
+        let Self { clients, households, reads_share, initial_balance, .. } = *self;
+        WorkloadMix { clients, households, reads_share, opening: initial_balance }
     }
 
     /// The TrueTime interval, `TT.now()`, when the wall clock reads `wall`.
     pub fn truetime_interval(&self, wall: Time) -> TimeInterval {
-        let doubt = if self.potholes.doubt_too_small { Span(self.doubt.0 / 10) } else { self.doubt };
+        let doubt = if self.potholes.uncertainty_too_small {
+            Span(self.uncertainty.0 / 10)
+        } else {
+            self.uncertainty
+        };
         TimeInterval { earliest: Time(wall.0.saturating_sub(doubt.0)), latest: wall + doubt }
     }
 
     /// Returns a random error for an actor's clock, drawn from the random number generator `draw`. The error is a constant offset
     /// within the configured clock uncertainty, with no drift.
     pub fn random_clock_error(&self, draw: &mut KeyedRng) -> InherentClockError {
-        let skew = i128::from(draw.random_below(2 * self.doubt.0 + 1)) - i128::from(self.doubt.0);
+        let skew = i128::from(draw.random_below(2 * self.uncertainty.0 + 1)) - i128::from(self.uncertainty.0);
         InherentClockError { skew: i64::try_from(skew).unwrap_or_default(), drift: 0 }
     }
 
     /// An upper bound on how long a message waits for a busy node. It allows for a burst of a few messages from every client,
     /// group and fellow replica.
     fn max_queueing_delay(&self) -> Span {
-        self.work * (8 + 4 * u64::from(self.clients + self.groups + self.replicas))
+        self.processing_time * (8 + 4 * u64::from(self.clients + self.groups + self.replicas))
     }
 
     /// An upper bound on one round trip, including a disk sync and queueing.
@@ -162,13 +164,13 @@ impl Settings {
     /// The longest that a transaction holds its locks without faults: reading, preparing, committing and
     /// commit wait.
     fn max_lock_duration(&self) -> Span {
-        self.max_round_trip() * 5 + self.doubt * 4 + self.heartbeat
+        self.max_round_trip() * 5 + self.uncertainty * 4 + self.heartbeat
     }
 
     /// An upper bound on the time for a group to elect a leader that serves requests, after all faults have healed. It includes
     /// the rest of the old leader's lease, during which voters refuse other candidates.
     fn max_election_time(&self) -> Span {
-        self.lease + self.doubt * 4 + self.heartbeat * 8 + self.max_round_trip() * 4
+        self.lease + self.uncertainty * 4 + self.heartbeat * 8 + self.max_round_trip() * 4
     }
 
     /// An upper bound on how long a client waits for a response after all faults have healed. It allows for an election, the
@@ -176,7 +178,7 @@ impl Settings {
     /// from a slow-disk fault, which can take 100 times longer than usual.
     pub fn recovery_time_bound(&self) -> Span {
         let turns = self.max_lock_duration() * (u64::from(self.clients) + 1);
-        self.sync_max * 100 + self.max_election_time() + self.patience + turns + self.timeout * 2
+        self.sync_max * 100 + self.max_election_time() + self.transaction_timeout + turns + self.timeout * 2
     }
 
     /// Whether the configured timeouts are long enough to guarantee progress. For example, a lease must outlast the messages that
@@ -189,7 +191,7 @@ impl Settings {
         [
             Relation::at_least(
                 "client_deadline",
-                self.give_up,
+                self.client_deadline,
                 "the longest recovery time",
                 self.recovery_time_bound(),
             ),
@@ -197,7 +199,7 @@ impl Settings {
                 "lease",
                 self.lease,
                 "the time to renew a lease safely",
-                self.doubt * 4 + self.heartbeat * 3 + self.max_round_trip() * 2,
+                self.uncertainty * 4 + self.heartbeat * 3 + self.max_round_trip() * 2,
             ),
             Relation::at_least(
                 "heartbeat",
@@ -207,7 +209,7 @@ impl Settings {
             ),
             Relation::at_least(
                 "transaction_timeout",
-                self.patience,
+                self.transaction_timeout,
                 "timeout plus two round trips",
                 self.timeout + self.max_round_trip() * 2,
             ),

@@ -134,12 +134,12 @@ impl TransactionManager {
                         if at.is_none() {
                             explain_presumed_abort(&txn, by, context);
                         }
-                        context.send(by, Message::Settled { txn, at });
+                        context.send(by, Message::Decision { txn, at });
                     }
                     _ => {}
                 }
             }
-            Message::Settled { txn, at }
+            Message::Decision { txn, at }
                 if core.disk.store.prepared.contains_key(&txn) && !core.disk.has_unapplied_decision(&txn) =>
             {
                 context.rule("outcome", || match at {
@@ -240,7 +240,7 @@ impl TransactionManager {
         let decides = matches!(open.phase, Decides { .. });
         reply_to_client(txn, if decides { Aborted } else { Wounded }, context);
         let voters = open.votes_by_group.into_values().map(|(_, voter)| voter);
-        context.broadcast(voters, &Message::Settled { txn: txn.clone(), at: None });
+        context.broadcast(voters, &Message::Decision { txn: txn.clone(), at: None });
     }
 
     // --- commit ---
@@ -344,8 +344,8 @@ impl TransactionManager {
         context: &mut Context<'_>,
     ) {
         let Some(open) = self.open_transactions.get_mut(txn) else { return };
-        let silent =
-            context.monotonic_time().since(open.last_client_message_at) >= context.settings().patience;
+        let silent = context.monotonic_time().since(open.last_client_message_at)
+            >= context.settings().transaction_timeout;
         match &open.phase {
             Decides { books, groups, after }
                 if groups.iter().skip(1).all(|group| open.votes_by_group.contains_key(group)) =>
@@ -364,11 +364,11 @@ impl TransactionManager {
                 });
                 context.concerns(&(&txn.what, txn.client));
                 open.phase = Commits { primary, at, since };
-                context.report_fact(Fact::Stamps { txn: txn.clone(), at });
+                context.report_fact(Fact::Timestamped { txn: txn.clone(), at });
                 core.append_record(LogRecord::Commit { txn, books, at }, context);
             }
             WaitingForLocks | HoldingLocks | Decides { .. } if silent => {
-                context.report_fact(Fact::Silent { txn: txn.clone() });
+                context.report_fact(Fact::ClientTimeout { txn: txn.clone() });
                 context.rule("idle", || {
                     format!(
                         "aborts transaction “{txn}”, because client {} has been silent for too long",
@@ -384,9 +384,9 @@ impl TransactionManager {
                 if has_passed && core.disk.commit_timestamp_of(*primary, txn).is_some() {
                     let (at, waited) = (*at, context.monotonic_time().since(*since));
                     let earliest = truetime_now(context).earliest;
-                    let error = context.settings().doubt;
-                    let is_understated =
-                        context.settings().potholes.doubt_too_small && !super::has_truly_passed(at, context);
+                    let error = context.settings().uncertainty;
+                    let is_understated = context.settings().potholes.uncertainty_too_small
+                        && !super::has_truly_passed(at, context);
                     context.rule("wait", || match earliest > at {
                         true if is_understated => format!("acknowledges transaction “{txn}”, because TT.now().earliest ({earliest}) has passed its timestamp ({at}), although the true time can be up to {} earlier", Span(error.0 - error.0 / 10).rounded()),
                         true => format!("acknowledges transaction “{txn}”, because TT.now().earliest ({earliest}) has passed its timestamp ({at})"),
@@ -403,10 +403,10 @@ impl TransactionManager {
     /// Ends commit wait: acknowledges the commit to the client, tells the participants and releases the
     /// locks.
     fn finish_commit(&mut self, txn: &TransactionAttempt, at: Time, waited: Span, context: &mut Context<'_>) {
-        context.report_fact(Fact::Released { txn: txn.clone(), waited });
+        context.report_fact(Fact::Acknowledged { txn: txn.clone(), waited });
         reply_to_client(txn, Committed { at }, context);
         let voters = self.end_attempt(txn).into_iter().flat_map(|open| open.votes_by_group.into_values());
-        let settled = Message::Settled { txn: txn.clone(), at: Some(at) };
+        let settled = Message::Decision { txn: txn.clone(), at: Some(at) };
         context.broadcast(voters.map(|(_, voter)| voter), &settled);
     }
 
@@ -437,13 +437,14 @@ impl TransactionManager {
     fn advance_safe_time(&self, term: LeaderTerm, core: &mut ReplicaCore, context: &mut Context<'_>) {
         let potholes = context.settings().potholes;
         let prepared = core.disk.store.prepared.values().map(|part| part.at);
-        let prepared = prepared.filter(|at| !potholes.lease_start_is_safe || *at > self.term_started_at);
+        let prepared =
+            prepared.filter(|at| !potholes.safe_time_ignores_prepared || *at > self.term_started_at);
         let open = self.open_transactions.values().filter_map(|open| match open.phase {
             Prepares { at } | Commits { at, .. } => Some(at),
             _ => None,
         });
         let first = prepared.chain(open).min().map_or(Time::MAX, |at| Time(at.0.saturating_sub(1)));
-        let passed = if potholes.idle_says_nothing { core.last } else { truetime_now(context).latest };
+        let passed = if potholes.safe_time_stalls { core.last } else { truetime_now(context).latest };
         let safe = passed.min(first).min(term.lease);
         for (txn, part) in
             core.disk.store.prepared.iter().filter(|(_, it)| core.safe < it.at && it.at <= safe)
@@ -458,7 +459,7 @@ impl TransactionManager {
                 let limit = match safe {
                     _ if safe == first => "a transaction that has not finished committing",
                     _ if safe == term.lease => "the end of its lease",
-                    _ if potholes.idle_says_nothing => {
+                    _ if potholes.safe_time_stalls => {
                         "the last timestamp that it assigned instead of following its clock"
                     }
                     _ => "TT.now().latest",

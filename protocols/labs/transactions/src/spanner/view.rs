@@ -36,8 +36,8 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
         let open = leader.transaction_manager().open_transactions();
         let open: Vec<String> = open.map(|(txn, open)| describe_phase(txn, &open.phase)).collect();
         view.subline = join_or_fallback(&open, "; ", "No open transactions");
-        view.add_field("open", "open transactions", open.len(), "stamps");
-        view.add_field("last", "last timestamp", base.last, "stamps");
+        view.add_field("open", "open transactions", open.len(), "timestamped");
+        view.add_field("last", "last timestamp", base.last, "timestamped");
         view.add_field("lease", "lease expiry", leader.lease_expiry(), "leads");
     } else {
         view.set_heading(REPLICA_ROLE, &format!("Replica in {group}"));
@@ -46,7 +46,7 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
     }
     view.add_field("safe", "safe time", base.safe, "");
     if base.pending_read_count() > 0 {
-        view.add_field("readers", "reads waiting for safe time", base.pending_read_count(), "later");
+        view.add_field("readers", "reads waiting for safe time", base.pending_read_count(), "read-delayed");
     }
     describe_disk(&base.disk, view);
 }
@@ -62,7 +62,7 @@ fn describe_phase(txn: &TransactionAttempt, phase: &TransactionPhase) -> String 
 }
 
 fn describe_disk(disk: &DurableState, view: &mut ActorView) {
-    view.add_field("log", "log records", disk.log.len(), "books");
+    view.add_field("log", "log records", disk.log.len(), "applied");
     let prepared: Vec<String> = disk.store.prepared.keys().map(|txn| format!("“{txn}”")).collect();
     if !prepared.is_empty() {
         view.add_field("prepared", "prepared transactions", prepared.join(", "), "prepared");
@@ -70,7 +70,7 @@ fn describe_disk(disk: &DurableState, view: &mut ActorView) {
     for (account, versions) in disk.store.versions_by_account().rev().take(MAX_SHOWN_ACCOUNTS) {
         let bookings = versions.last().map_or(&[][..], |version| &version.cell);
         let name = account.holder_name_without_number();
-        view.add_field(name, name, format_entries(bookings), "books");
+        view.add_field(name, name, format_entries(bookings), "applied");
     }
 }
 
@@ -145,7 +145,7 @@ pub(super) fn most_caught_up_replica_state<'a>(
 
 /// A table of the accounts, according to the most up-to-date replica of each group.
 fn accounts_panel(cluster: &Cluster<'_, Spanner>) -> StatePanel {
-    let (groups, opening) = (cluster.settings.group_layout(), cluster.settings.opening);
+    let (groups, opening) = (cluster.settings.group_layout(), cluster.settings.initial_balance);
     let mut shown: SortedMap<Account, ShownAccount> = SortedMap::new();
     let mut leaders = LeaderCache::default();
     for disk in (0..groups.groups).filter_map(|group| most_caught_up_replica_state(cluster, group)) {

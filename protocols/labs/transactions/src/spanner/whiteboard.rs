@@ -63,7 +63,9 @@ fn snapshot_read_timestamp(transaction: &ClientTransaction, facts: &TimedTraceFa
     let (reader, start) = (transaction.operation.client, transaction.operation.invoked);
     let during = facts.iter().rev().filter(|(at, ..)| (start..=transaction.completed_at()).contains(at));
     during.filter(|_| transaction.recorded_transaction_name().is_none()).find_map(|(.., fact)| match fact {
-        Fact::Shows { client, at, .. } | Fact::Later { client, at, .. } if *client == reader => Some(*at),
+        Fact::ReadServed { client, at, .. } | Fact::ReadDelayed { client, at, .. } if *client == reader => {
+            Some(*at)
+        }
         _ => None,
     })
 }
@@ -101,11 +103,13 @@ fn latest_commit_attempt_timing(
     let (name, mut commit) = (transaction.recorded_transaction_name()?, None);
     for &(time, leader, fact) in facts {
         match (fact, &mut commit) {
-            (Fact::Stamps { txn, at }, _) if *txn.what == *name => {
+            (Fact::Timestamped { txn, at }, _) if *txn.what == *name => {
                 let (timestamp, timestamp_chosen_at) = (*at, time);
                 commit = Some(CommitTiming { leader, timestamp, timestamp_chosen_at, acknowledged_at: None });
             }
-            (Fact::Released { txn, .. }, Some(it)) if *txn.what == *name => it.acknowledged_at = Some(time),
+            (Fact::Acknowledged { txn, .. }, Some(it)) if *txn.what == *name => {
+                it.acknowledged_at = Some(time)
+            }
             _ => {}
         }
     }
@@ -174,8 +178,8 @@ fn timeline_panel(
         clients.into_iter().map(|(_, lane)| lane).chain(groups.into_iter().map(|(_, lane)| lane)).collect();
     let claimed = settings.truetime_interval(now).latest.since(now);
     let mut title = format!("Transactions, with TrueTime at ±{claimed}");
-    if claimed < settings.doubt {
-        title += &format!(" (really ±{})", settings.doubt);
+    if claimed < settings.uncertainty {
+        title += &format!(" (really ±{})", settings.uncertainty);
     }
     Panel::new(&title, Diagram::Lanes(lanes)).with_id("transactions")
 }
@@ -184,7 +188,7 @@ fn timeline_panel(
 /// returned.
 fn request_bar(transaction: &ClientTransaction, cluster: &Cluster<'_, Spanner>) -> DiagramItem {
     let operation = &transaction.operation;
-    let balances = transaction.format_balances_read(cluster.settings.opening);
+    let balances = transaction.format_balances_read(cluster.settings.initial_balance);
     let text = match transaction.recorded_transaction_name() {
         Some(name) => format!("{} (“{name}”)", operation.label),
         None if balances.is_empty() => operation.label.to_string(),
@@ -216,7 +220,7 @@ fn versions_panel(
             .map_or(&[][..], |disk| disk.store.versions(account));
         &all[..all
             .iter()
-            .rposition(|it| it.txn.since <= until.on_wall_clock() + settings.doubt)
+            .rposition(|it| it.txn.since <= until.on_wall_clock() + settings.uncertainty)
             .map_or(0, |last| last + 1)]
     };
     let written = accounts.iter().flat_map(|account| of(*account).iter().rev().take(SHOWN_VERSION_COUNT));
@@ -231,12 +235,12 @@ fn versions_panel(
         let group = groups.group_storing(account);
         let heading = DiagramItem::new(&format!("account {account}\ngroup {}", group + 1), Plain);
         let mut row = GridRow { cells: vec![None; grid.column_headings.len()], ..GridRow::new(heading) };
-        row.cells[0] = Some(DiagramItem::new(&settings.opening.to_string(), Plain));
+        row.cells[0] = Some(DiagramItem::new(&settings.initial_balance.to_string(), Plain));
         for version in of(account) {
             let index = column(version.at) - 1;
             let usual = if index == 0 { Plain } else { Leader };
             let style = if violating_timestamp == Some(version.at) { Violation } else { usual };
-            let text = format!("{}\n“{}”", balance(&version.cell, settings.opening), version.txn);
+            let text = format!("{}\n“{}”", balance(&version.cell, settings.initial_balance), version.txn);
             row.cells[index] = Some(DiagramItem::new(&text, style));
         }
         if let Some((_, replica)) =
@@ -283,12 +287,12 @@ fn explain_stale_read(facts: &TimedTraceFacts<'_>, shown: &[ClientTransaction]) 
 /// a read or write that the account had already seen. Returns `(account, commit timestamp, description)`.
 fn find_misordered_write(facts: &TimedTraceFacts<'_>, time: Time) -> Option<(Account, Time, String)> {
     facts.iter().enumerate().filter(|(_, (at, ..))| *at == time).find_map(|(index, (.., fact))| {
-        let Fact::Books { account, txn, at, .. } = fact else { return None };
+        let Fact::Applied { account, txn, at, .. } = fact else { return None };
         let earlier = facts[..index].iter().rev().find_map(|(.., fact)| match fact {
-            Fact::Shows { account: its, client, at: read } if its == account && read >= at => {
+            Fact::ReadServed { account: its, client, at: read } if its == account && read >= at => {
                 Some(format!("{client} had already read it at timestamp {read}"))
             }
-            Fact::Books { account: its, txn: other, at: written, .. }
+            Fact::Applied { account: its, txn: other, at: written, .. }
                 if its == account && other != txn && written >= at =>
             {
                 Some(format!("“{other}” had already written it at timestamp {written}"))
@@ -304,7 +308,7 @@ fn find_misordered_write(facts: &TimedTraceFacts<'_>, time: Time) -> Option<(Acc
 fn find_duplicate_write(facts: &TimedTraceFacts<'_>) -> Option<(Account, Time, String)> {
     const MAX_SEARCHED_WRITES: usize = 30;
     let writes = facts.iter().rev().filter_map(|(.., fact)| match fact {
-        Fact::Books { account, txn, at, .. } => Some((*account, txn, *at)),
+        Fact::Applied { account, txn, at, .. } => Some((*account, txn, *at)),
         _ => None,
     });
     let writes: Vec<_> = writes.take(MAX_SEARCHED_WRITES).collect();
@@ -319,7 +323,7 @@ fn find_duplicate_write(facts: &TimedTraceFacts<'_>) -> Option<(Account, Time, S
 /// wait.
 fn describe_stalled_read(facts: &TimedTraceFacts<'_>, reader: ActorId) -> Option<String> {
     facts.iter().rev().find_map(|(_, node, fact)| match fact {
-        Fact::Later { client, at, safe } if *client == reader => {
+        Fact::ReadDelayed { client, at, safe } if *client == reader => {
             Some(format!("Reads are stuck: {client} reads at timestamp {at}, but the safe time of replica {node} stays at {safe}."))
         }
         _ => None,

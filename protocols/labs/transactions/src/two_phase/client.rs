@@ -33,7 +33,7 @@ impl Bank for TwoPhaseCommit {
         let words = words.join(" ").replace('→', " ").replace("->", " ");
         let words: Vec<&str> = words.split_whitespace().collect();
         let ask = match (verb, &words[..]) {
-            ("audit", []) => BankRequest::AuditBalances,
+            ("audit", []) => BankRequest::Read,
             ("audit", _) => return Err(AUDIT_COMMAND_USAGE_ERROR.to_owned()),
             (_, [from, to, amount]) => {
                 let (from, to) = (parse_account(from)?, parse_account(to)?);
@@ -50,13 +50,13 @@ impl Bank for TwoPhaseCommit {
     /// Picks an audit, or a transfer between two random accounts that may or may not share a shard.
     fn choose(settings: &Settings, draw: &mut KeyedRng) -> BankRequest {
         if draw.random_range(0..100) < settings.audits {
-            return BankRequest::AuditBalances;
+            return BankRequest::Read;
         }
         let accounts = u64::from(settings.accounts);
         let from = draw.random_range(0..accounts);
         let to = (from + draw.random_range(1..accounts)) % accounts;
         let account = |index: u64| Account(u8::try_from(index).unwrap_or_default());
-        let amount = Coins(i64::try_from(draw.random_range(1..=settings.amount)).unwrap_or_default());
+        let amount = Coins(i64::try_from(draw.random_range(1..=settings.max_amount)).unwrap_or_default());
         BankRequest::Transfer { from: account(from), to: account(to), amount }
     }
 
@@ -102,10 +102,7 @@ mod tests {
             request("transfer", "rent→food 20 to n2"),
             Ok(AddressedRequest { ask, node: Some(ActorId::node(2)) })
         );
-        assert_eq!(
-            request("audit", ""),
-            Ok(AddressedRequest { ask: BankRequest::AuditBalances, node: None })
-        );
+        assert_eq!(request("audit", ""), Ok(AddressedRequest { ask: BankRequest::Read, node: None }));
     }
 
     #[test]

@@ -119,7 +119,7 @@ impl Coordinator {
         }
         let life = log.life + 1;
         let unfinished = coordinator.open_transactions.len() as u64;
-        context.report_fact(Fact::Coordinates { life, unfinished });
+        context.report_fact(Fact::CoordinatorStarted { life, unfinished });
         if life > 1 {
             context.rule("recover", narrate::recovers(life, unfinished));
         }
@@ -144,17 +144,17 @@ impl Coordinator {
         match event {
             Event::Message { from, message } => match message {
                 Message::Request { number, life, ask } => self.on_request(from, number, life, ask, context),
-                Message::Worked { id, ticket, balances } => {
+                Message::Executed { id, ticket, balances } => {
                     self.on_participant_executed(from, id, ticket, &balances, context)
                 }
-                Message::Refused { id, reason } => self.on_execution_refused(from, id, reason, context),
-                Message::Voted { id, vote } => self.on_vote(from, id, vote, context),
+                Message::Rejected { id, reason } => self.on_execution_refused(from, id, reason, context),
+                Message::Vote { id, vote } => self.on_vote(from, id, vote, context),
                 Message::Ack { id } => self.on_ack(from, id, context),
-                Message::Inquire { id } => self.on_inquiry(from, id, context),
+                Message::Inquiry { id } => self.on_inquiry(from, id, context),
                 _ => {}
             },
-            Event::Timer(Timer::DecisionTimeout) => self.on_decision_timeout(context),
-            Event::Timer(Timer::ResendCommit) => self.resend_commits(context),
+            Event::Timer(Timer::VoteTimeout) => self.on_decision_timeout(context),
+            Event::Timer(Timer::Resend) => self.resend_commits(context),
             Event::Synced(sync) => self.on_synced(sync, context),
             _ => {}
         }
@@ -218,16 +218,16 @@ impl Coordinator {
         let age = WaitDiePriority { began: context.wall_clock(), id };
         let parts = split_by_shard(request, &context.settings().account_placement());
         let text = request.label().into();
-        context.report_fact(Fact::Begun { id, client, text, reads: request == BankRequest::AuditBalances });
+        context.report_fact(Fact::Begun { id, client, text, reads: request == BankRequest::Read });
         context.rule("begin", narrate::begins(id, &parts));
         let settled = self.low_water_mark(id);
         for (shard, part) in &parts {
-            context.send(*shard, Message::Work { id, age, part: *part, settled });
+            context.send(*shard, Message::Execute { id, age, part: *part, settled });
         }
         let share = |(shard, part)| (shard, ParticipantProgress { part, ticket: None, vote: None });
         let mut open = OpenTransaction::new(client, number, Executing);
         open.shares = parts.into_iter().map(share).collect();
-        open.deadline = context.monotonic_time() + context.settings().decide;
+        open.deadline = context.monotonic_time() + context.settings().vote_timeout;
         self.open_transactions.insert(id, open);
         self.arm_decision_timer(context);
     }
@@ -268,9 +268,9 @@ impl Coordinator {
         // Phase one: send PREPARE (R*, section 2.1). It must wait until every participant holds its locks,
         // because a read-only voter releases its own, and two-phase locking allows no new lock after that.
         open.phase = Voting;
-        open.deadline = context.monotonic_time() + context.settings().decide;
+        open.deadline = context.monotonic_time() + context.settings().vote_timeout;
         let writers: Arc<[_]> = keys_where(&open.shares, |share| share.part.is_write()).into();
-        context.report_fact(Fact::Asks { id });
+        context.report_fact(Fact::PrepareSent { id });
         context.rule("prepare", narrate::sends_prepare(id, open));
         for (shard, share) in &open.shares {
             let ticket = share.ticket.unwrap_or_default();
@@ -340,7 +340,7 @@ impl Coordinator {
         open.phase = Logging(sync);
         context.report_fact(Fact::Decided { id, commit: true, reason: None });
         // Pothole: COMMIT does not wait for the record.
-        let durable = (!context.settings().potholes.tell_before_logging).then_some(sync);
+        let durable = (!context.settings().potholes.announce_before_logging).then_some(sync);
         context.rule("decide", narrate::decides_commit(id, &writers, durable));
         context.concerns(&id);
         // Phase two: send COMMIT once the record is durable. If it left earlier, a crash could erase a
@@ -504,14 +504,14 @@ impl Coordinator {
 
     fn arm_decision_timer(&mut self, context: &mut Context<'_>) {
         let first = self.undecided_deadlines().map(|(_, deadline)| deadline).min();
-        self.decision_timer.set(Timer::DecisionTimeout, first, context);
+        self.decision_timer.set(Timer::VoteTimeout, first, context);
     }
 
     fn arm_resend_timer(&self, context: &mut Context<'_>) {
         let telling = self.open_transactions.values().any(|open| matches!(open.phase, Telling(_)));
-        match (telling, context.is_timer_set(Timer::ResendCommit)) {
-            (true, false) => context.set_timer(Timer::ResendCommit, context.settings().resend),
-            (false, true) => context.cancel_timer(Timer::ResendCommit),
+        match (telling, context.is_timer_set(Timer::Resend)) {
+            (true, false) => context.set_timer(Timer::Resend, context.settings().resend_interval),
+            (false, true) => context.cancel_timer(Timer::Resend),
             _ => {}
         }
     }

@@ -3,7 +3,7 @@
 
 use super::message::outcome_name;
 use super::{BalanceChange, TransactionId, Vote};
-use crate::bank::names::recorded_request_to_display_text;
+use crate::bank::phrases::request_phrase;
 use crate::bank::response::total_balance;
 use crate::bank::{Account, ClientFact, Coins, RejectionReason};
 use sim::prelude::*;
@@ -35,15 +35,12 @@ pub enum Fact {
     /// every participant.
     #[says("coordinator {me} {}", describe_coordinator_start(*life, *unfinished))]
     #[role(COORDINATOR_ROLE)]
-    Coordinates { life: u32, unfinished: u64 },
+    CoordinatorStarted { life: u32, unfinished: u64 },
     /// A participant started, with `records` records in its log and `in_doubt` transactions in doubt.
     #[says("participant {me} {}", describe_participant_start(*records, *in_doubt))]
     #[role(PARTICIPANT_ROLE)]
-    Keeps { records: u64, in_doubt: u64 },
-    #[says(
-        "coordinator {me} begins transaction {id} for client {client}, to {}",
-        recorded_request_to_display_text(text)
-    )]
+    ParticipantStarted { records: u64, in_doubt: u64 },
+    #[says("coordinator {me} begins transaction {id} for client {client}, to {}", request_phrase(text))]
     #[values(id, client, text)]
     Begun { id: TransactionId, client: ActorId, text: Arc<str>, reads: bool },
     #[says("coordinator {me} recognises request {number} from client {client} as a retry")]
@@ -53,7 +50,7 @@ pub enum Fact {
         if *locked { "and holds its locks" } else { "without taking locks" }
     )]
     #[values(id)]
-    Worked {
+    Executed {
         id: TransactionId,
         #[serde(skip)]
         locked: bool,
@@ -71,7 +68,7 @@ pub enum Fact {
     #[matters]
     Died { id: TransactionId, account: Account, holder: TransactionId },
     #[says("coordinator {me} asks the participants to prepare transaction {id}")]
-    Asks { id: TransactionId },
+    PrepareSent { id: TransactionId },
     /// A participant voted no or read-only. A yes vote is [`Fact::Prepared`].
     #[says("participant {me} {}", describe_vote(*id, *vote))]
     #[values(id, vote.to_string())]
@@ -128,7 +125,7 @@ pub enum Fact {
     },
     /// The number of transactions at a participant that are in doubt, and the number waiting for a lock.
     #[says("participant {me} has {} in doubt and {waiting} waiting for a lock", pluralize(*in_doubt, "transaction"))]
-    HeldUp { in_doubt: u64, waiting: u64 },
+    Blocked { in_doubt: u64, waiting: u64 },
     #[transparent]
     Client(ClientFact),
 }
@@ -158,7 +155,7 @@ fn describe_vote(id: TransactionId, vote: Vote) -> String {
 }
 
 fn describe_rejection_reason(reason: Option<RejectionReason>) -> String {
-    reason.map_or_else(String::new, |reason| format!(" because {}", reason.describe()))
+    reason.map_or_else(String::new, |reason| format!(" because {}", reason.detail()))
 }
 
 fn describe_abort_cause(cause: AbortCause) -> String {

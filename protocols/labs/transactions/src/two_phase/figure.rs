@@ -19,11 +19,11 @@ const COMMIT_COST_CASE_LABELS: &[&str] =
     &[COMMIT_COST_CASES[0].0, COMMIT_COST_CASES[1].0, COMMIT_COST_CASES[2].0];
 
 const COST_CURVE_NAMES: &[&str] = &[
-    "coordinator: records",
-    "of these forced",
-    "messages to the shard",
-    "shard: records",
-    "of those forced",
+    "coordinator log records",
+    "coordinator forced writes",
+    "messages to the participant",
+    "participant log records",
+    "participant forced writes",
     "messages to the coordinator",
 ];
 
@@ -67,11 +67,11 @@ sim::figures! {
         y: Axis::linear("runs", ""),
         published: &[],
         ours: FigureReproductionMethod::Distribution {
-            measure: "doubt_longest",
+            measure: "in_doubt_max",
             settings: &[
-                CurveScenario { name: "never away", set: &[], at: &[] },
-                CurveScenario { name: "away for 1 s", set: &[], at: &["4s crash @coordinator", "5s heal"] },
-                CurveScenario { name: "away for 3 s", set: &[], at: &["4s crash @coordinator", "7s heal"] },
+                CurveScenario { name: "no crash", set: &[], at: &[] },
+                CurveScenario { name: "coordinator down for 1 s", set: &[], at: &["4s crash @coordinator", "5s heal"] },
+                CurveScenario { name: "coordinator down for 3 s", set: &[], at: &["4s crash @coordinator", "7s heal"] },
             ],
             seeds: 200,
             length: Span::secs(10),
@@ -85,7 +85,7 @@ sim::figures! {
 fn commit_cost_points(case: u32) -> Vec<CurvePoint> {
     let (_, commands) = COMMIT_COST_CASES[case as usize % COMMIT_COST_CASES.len()];
     let setup = Experiment::new(&super::LAB)
-        .set("load=off shards=2 accounts=2 clients=1 latency_min=10ms latency_max=10ms work=0s")
+        .set("load=off shards=2 accounts=2 clients=1 latency_min=10ms latency_max=10ms processing_time=0s")
         .commands(commands)
         .into_setup(Span::millis(350));
     let mut running = super::LAB.start(setup);

@@ -8,70 +8,70 @@ use crate::bank::{ClientFact, RejectionReason};
 pub enum Invariant {
     /// No transaction commits at one participant and is aborted or lost at another (Bernstein et al., AC1), or is
     /// reported to its client as failed.
-    #[always("atomic")]
-    Atomicity,
+    #[always]
+    Atomic,
     /// The money in all accounts, plus committed transfers that are not yet applied, always equals the initial total.
-    #[always("conservation")]
-    MoneyConserved,
+    #[always]
+    Conservation,
     /// Every audit sees all balances as they were at one instant between its request and its response.
-    #[always("strict-serializable")]
-    StrictSerializability,
+    #[always]
+    StrictSerializable,
     /// A participant that has voted yes never forgets its vote or aborts unilaterally.
-    #[always("a yes is kept")]
-    YesVoteIsBinding,
+    #[always]
+    BindingVotes,
     /// A transfer that was acknowledged to the client is never aborted or lost at any participant.
-    #[always("an ok is kept")]
-    AcknowledgedCommitIsDurable,
+    #[always]
+    Durability,
     /// No account ever has a negative balance.
-    #[always("no account is overdrawn")]
-    NoAccountOverdrawn,
+    #[always]
+    NoOverdraft,
     /// Every lock belongs to a transaction that is active or in doubt at that participant.
-    #[always("locks are held by the living")]
+    #[always]
     NoOrphanedLocks,
     /// Once all faults have healed, every in-doubt participant learns the outcome within a bounded time (Bernstein et
     /// al., AC5).
-    #[always("doubt ends", after_healing)]
-    InDoubtResolved,
+    #[always(after_healing)]
+    Termination,
     /// A coordinator crashes before it decides, leaving the participants that voted yes in doubt.
-    #[sometimes("a coordinator goes between the votes and the decision")]
-    SometimesCoordinatorCrashUndecided,
+    #[sometimes]
+    CrashBeforeDecision,
     /// A transaction is blocked by a lock that an in-doubt transaction holds.
-    #[sometimes("a request waits for an account in doubt", when = Fact::Waits { in_doubt: true, .. })]
-    SometimesInDoubtBlocking,
+    #[sometimes(when = Fact::Waits { in_doubt: true, .. })]
+    Blocking,
     /// A participant restarts and finds a prepare record with no outcome in its log.
-    #[sometimes("doubt survives a crash", when = Fact::Recovered { .. })]
-    SometimesInDoubtAfterRestart,
+    #[sometimes(when = Fact::Recovered { .. })]
+    InDoubtRecovery,
     /// A coordinator restarts and finds a commit in its log that it must announce again.
-    #[sometimes("a decision survives a crash", when = Fact::Coordinates { unfinished: 1.., .. })]
-    SometimesCommitResend,
+    #[sometimes(when = Fact::CoordinatorStarted { unfinished: 1.., .. })]
+    DecisionRecovery,
     /// A coordinator has no record of a transaction, so it answers an inquiry with ABORT.
-    #[sometimes("an abort is presumed", when = Fact::Presumed { .. })]
-    SometimesPresumedAbort,
+    #[sometimes(when = Fact::Presumed { .. })]
+    PresumedAbort,
     /// An in-doubt participant learns the outcome from another participant (cooperative termination).
-    #[sometimes("a shard hears the outcome from another", when = Fact::Helped { .. })]
-    SometimesOutcomeLearnedFromPeer,
+    #[sometimes(when = Fact::Helped { .. })]
+    CooperativeTermination,
     /// A transaction aborts because an older transaction holds, or is waiting for, a lock that it needs.
-    #[sometimes("a transaction dies", when = Fact::Died { .. })]
-    SometimesWaitDieAbort,
+    #[sometimes(when = Fact::Died { .. })]
+    WaitDieAbort,
     /// A transaction waits for a lock that another transaction holds.
-    #[sometimes("a transaction waits", when = Fact::Waits { .. })]
-    SometimesLockWait,
+    #[sometimes(when = Fact::Waits { .. })]
+    LockWait,
     /// A transfer is rejected because the source account has insufficient funds.
-    #[sometimes("there is not enough money", when = Fact::Decided { reason: Some(RejectionReason::NotEnough(_)), .. })]
-    SometimesInsufficientFunds,
+    #[sometimes(when = Fact::Decided { reason: Some(RejectionReason::NotEnough(_)), .. })]
+    InsufficientFunds,
     /// A participant votes no because it has lost the work that it is asked to prepare.
-    #[sometimes("a shard votes no", when = Fact::Decided { reason: Some(RejectionReason::Forgotten(_)), .. })]
-    SometimesParticipantVotedNo,
+    #[sometimes(when = Fact::Decided { reason: Some(RejectionReason::Forgotten(_)), .. })]
+    VoteNo,
     /// A coordinator recognises a client's retry and does not execute the request again.
-    #[sometimes("a retry is recognised", when = Fact::Recognised { .. })]
-    SometimesDuplicateRequest,
+    #[sometimes(when = Fact::Recognised { .. })]
+    RetryRecognised,
     /// A node restarts without some of the log records that it wrote but had not synced.
-    #[sometimes("an unsynced record is lost")]
-    SometimesUnsyncedRecordLoss,
+    #[sometimes]
+    UnsyncedLogRecordLost,
     /// A client gives up on a request without learning its outcome.
-    #[sometimes("a client gives up", when = Fact::Client(ClientFact::GaveUp { .. }))]
-    SometimesClientGivesUp,
+    #[sometimes(when = Fact::Client(ClientFact::GaveUp { .. }))]
+    ClientGivesUp,
     /// An audit reads every account and returns the balances.
-    #[sometimes("an audit succeeds", when = Fact::Read { .. })]
-    SometimesSuccessfulAudit,
+    #[sometimes(when = Fact::Read { .. })]
+    AuditSucceeds,
 }

@@ -35,8 +35,8 @@ pub(super) const USER_COMMANDS: &[CommandSpec] = &[
 pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with(&[
         // The classic blocking case: the coordinator is unreachable while participants are in doubt.
-        FaultClass::Verb("cut @coordinator for 700ms"),
-        FaultClass::Verb("pause @coordinator for 1s"),
+        FaultClass::Verb { text: "partition @coordinator for 700ms", stream: 0x070f_5d0c_3542_b915 },
+        FaultClass::Verb { text: "pause @coordinator for 1s", stream: 0xbb83_bb71_91d4_2b17 },
     ])
 }
 
@@ -49,10 +49,10 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);
-    let safe = [Invariant::Atomicity, Invariant::MoneyConserved, Invariant::StrictSerializability];
+    let safe = [Invariant::Atomic, Invariant::Conservation, Invariant::StrictSerializable];
     let mut claims = Vec::from(safe.map(always));
     if settings.nodes_can_keep_up() {
-        claims.push(always(Invariant::InDoubtResolved));
+        claims.push(always(Invariant::Termination));
     }
     // Allow for one retry, the execution timeout and the vote timeout. A client that gives up sooner may
     // never get a response.
@@ -68,7 +68,7 @@ pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
 pub(super) fn relations(settings: &Settings, guarantee: &str) -> Vec<Relation> {
     if guarantee == "progress" {
         progress_relations(settings).to_vec()
-    } else if guarantee == Invariant::InDoubtResolved.name() {
+    } else if guarantee == Invariant::Termination.name() {
         settings.load_relations().to_vec()
     } else {
         Vec::new()
@@ -79,16 +79,21 @@ fn progress_relations(settings: &Settings) -> [Relation; 2] {
     [
         Relation::at_least(
             "client_deadline",
-            settings.give_up,
+            settings.client_deadline,
             "the longest response time",
             max_response_time(settings),
         ),
-        Relation::at_least("vote_timeout", settings.decide, "20 × processing_time", settings.work * 20),
+        Relation::at_least(
+            "vote_timeout",
+            settings.vote_timeout,
+            "20 × processing_time",
+            settings.processing_time * 20,
+        ),
     ]
 }
 
 fn max_response_time(settings: &Settings) -> Span {
-    settings.timeout + settings.decide * 2 + settings.max_message_exchange_time()
+    settings.timeout + settings.vote_timeout * 2 + settings.max_message_exchange_time()
 }
 
 /// Lays out clients, coordinators and participants in columns, in the order that requests flow.

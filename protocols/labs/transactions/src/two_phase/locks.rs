@@ -74,7 +74,7 @@ impl LockTable {
         let queued = || lock.waiters.iter().position(|waiter| waiter.age.id == claim.age.id);
         let position = match policy {
             DeadlockPolicy::WaitDie => lock.waiters.partition_point(|waiter| waiter.age < claim.age),
-            DeadlockPolicy::WaitUntilTimeout => queued().unwrap_or(lock.waiters.len()),
+            DeadlockPolicy::Timeout => queued().unwrap_or(lock.waiters.len()),
         };
         let ahead = lock.holders.iter().chain(&lock.waiters[..position]);
         let mut conflicting = ahead.filter(|it| it.mode.conflicts_with(claim.mode)).map(|it| it.age);
@@ -160,24 +160,24 @@ mod tests {
     #[test]
     fn readers_share_and_writers_do_not() {
         let mut locks = LockTable::default();
-        let mut at = |number, mode| locks.acquire(A, claim(number, mode), DeadlockPolicy::WaitUntilTimeout);
+        let mut at = |number, mode| locks.acquire(A, claim(number, mode), DeadlockPolicy::Timeout);
         assert_eq!((at(1, Shared), at(2, Shared)), (Granted, Granted));
         assert_eq!(at(3, Exclusive), Waits(id(1)));
         // A reader does not overtake a writer that arrived earlier.
         assert_eq!(at(4, Shared), Waits(id(3)));
         locks.release_all(id(1));
         locks.release_all(id(2));
-        let mut at = |number, mode| locks.acquire(A, claim(number, mode), DeadlockPolicy::WaitUntilTimeout);
+        let mut at = |number, mode| locks.acquire(A, claim(number, mode), DeadlockPolicy::Timeout);
         assert_eq!((at(4, Shared), at(3, Exclusive)), (Waits(id(3)), Granted));
         locks.release_all(id(3));
-        assert_eq!(locks.acquire(A, claim(4, Shared), DeadlockPolicy::WaitUntilTimeout), Granted);
+        assert_eq!(locks.acquire(A, claim(4, Shared), DeadlockPolicy::Timeout), Granted);
     }
 
     proptest! {
         /// Conflicting locks are never held together, and only wait-die makes a transaction abort.
         #[test]
         fn conflicting_locks_are_never_held_together(steps in prop::collection::vec((0u32..8, 0u8..3, 0u8..4, any::<bool>()), 1..80)) {
-            for deadlocks in [DeadlockPolicy::WaitDie, DeadlockPolicy::WaitUntilTimeout] {
+            for deadlocks in [DeadlockPolicy::WaitDie, DeadlockPolicy::Timeout] {
                 let mut locks = LockTable::default();
                 for (number, account, action, exclusive) in &steps {
                     let mode = if *exclusive { Exclusive } else { Shared };

@@ -13,23 +13,23 @@ sim::measures! {
     let committed = count_facts!(trace, Fact::Logged { .. });
 
     /// Responses per second, including rejections.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// Share of finished requests that received a response.
     availability in "%" = answers.success_percent();
     /// Share of responses that were rejections.
-    refused in "%" = refused;
+    rejected in "%" = refused;
     /// Median time from request to response.
     latency_p50 in "ms" = answers.latency_percentile_ms(50);
     /// 99th percentile of the time from request to response.
     latency_p99 in "ms" = answers.latency_percentile_ms(99);
     /// Longest time that a participant was in doubt about one transaction.
-    doubt_longest in "s" = in_doubt.longest_interval_seconds(end);
+    in_doubt_max in "s" = in_doubt.longest_interval_seconds(end);
     /// Total time that participants spent in doubt, summed over all transactions.
-    doubt in "s" = in_doubt.total_interval_seconds(end);
+    in_doubt_total in "s" = in_doubt.total_interval_seconds(end);
     /// Commit-protocol messages per committed transfer.
     messages = trace.count_messages(COMMIT_PROTOCOL_MESSAGE_KINDS) / committed;
     /// Forced log writes (fsyncs) per committed transfer.
-    forced = trace.count_syncs() / committed;
+    forced_writes = trace.count_syncs() / committed;
 }
 
 /// The period for which each participant was in doubt about each transaction.
@@ -47,14 +47,14 @@ fn in_doubt_periods(trace: &Trace) -> IntervalTracker<(ActorId, TransactionId)> 
 
 /// The message kinds that belong to the commit protocol, as opposed to transaction execution.
 pub(super) const COMMIT_PROTOCOL_MESSAGE_KINDS: &[&str] =
-    &["prepare", "vote", "commit", "abort", "ack", "inquire"];
+    &["prepare", "vote", "commit", "abort", "ack", "inquiry"];
 
 sim::plots! {
     /// The number of transactions that are in doubt at participants, and the number that are waiting for a
     /// lock.
     "blocked": "Blocked transactions" in "transactions" {
-        "in doubt" => PlottedQuantity::fact_value_total("held-up", 0),
-        "waiting for a lock" => PlottedQuantity::fact_value_total("held-up", 1),
+        "in doubt" => PlottedQuantity::fact_value_total("blocked", 0),
+        "waiting for a lock" => PlottedQuantity::fact_value_total("blocked", 1),
     }
 
     /// Requests per second that succeeded, and requests per second that were rejected or timed out.

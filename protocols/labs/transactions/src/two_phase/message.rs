@@ -12,9 +12,8 @@ pub enum BankRequest {
     #[says("{from}→{to} {amount}")]
     Transfer { from: Account, to: Account, amount: Coins },
     /// Read all accounts.
-    #[named("read")]
     #[says("audit")]
-    AuditBalances,
+    Read,
 }
 
 impl BankRequest {
@@ -52,18 +51,18 @@ pub enum Message {
     /// it.
     #[named(ask.kind())]
     #[says("{}", ask.label())]
-    #[detail("request {number}: {}", crate::bank::names::recorded_request_to_display_text(&ask.label()))]
+    #[detail("request {number}: {}", crate::bank::phrases::request_phrase(&ask.label()))]
     #[asks]
     Request { number: u64, life: u32, ask: BankRequest },
     #[says("{}", answer.label())]
-    #[detail("response to request {number}: {}", answer.describe())]
+    #[detail("response to request {number}: {}", answer.detail())]
     Reply { number: u64, answer: BankResponse },
     /// Asks a participant to lock its accounts and execute the operation `part`. `age` is the wait-die priority. All of this
     /// coordinator's transactions with an ID below `settled` have finished at every participant.
     #[says("{id}: {}", part.label())]
     #[detail("asks the participant to {part} as part of transaction {id}")]
     #[asks]
-    Work { id: TransactionId, age: WaitDiePriority, part: ParticipantOperation, settled: TransactionId },
+    Execute { id: TransactionId, age: WaitDiePriority, part: ParticipantOperation, settled: TransactionId },
     /// The participant has executed its operation and holds the locks. `ticket` is a random ID for this execution, which changes
     /// if the participant loses the work and repeats it.
     #[says("executed")]
@@ -72,21 +71,20 @@ pub enum Message {
         if balances.is_empty() { "no accounts read".to_owned() } else { format_balances(balances) }
     )]
     #[bytes(48 + 12 * u32::try_from(balances.len()).unwrap_or(0))]
-    Worked { id: TransactionId, ticket: u64, balances: Arc<[(Account, Coins)]> },
+    Executed { id: TransactionId, ticket: u64, balances: Arc<[(Account, Coins)]> },
     /// The participant cannot execute its operation for transaction `id`, and holds no locks for the transaction.
     #[says("{}", rejection_label(*reason))]
-    #[detail("cannot execute transaction {id} because {}", reason.describe())]
-    Refused { id: TransactionId, reason: RejectionReason },
+    #[detail("cannot execute transaction {id} because {}", reason.detail())]
+    Rejected { id: TransactionId, reason: RejectionReason },
     /// Asks a participant to vote on transaction `id`. `ticket` is the execution ID that the participant reported in `Worked`,
     /// and `writers` lists the participants that write.
     #[says("PREPARE")]
     #[detail("prepare to commit transaction {id}")]
     #[asks]
     Prepare { id: TransactionId, ticket: u64, writers: Arc<[ActorId]> },
-    #[named("vote")]
     #[says("VOTE {vote}")]
     #[detail("vote {vote} on transaction {id}")]
-    Voted { id: TransactionId, vote: Vote },
+    Vote { id: TransactionId, vote: Vote },
     /// Tells a participant the outcome of transaction `id`: COMMIT if `commit` is true, and otherwise ABORT.
     #[named(outcome_name(*commit))]
     #[says("{}", if *commit { "COMMIT" } else { "ABORT" })]
@@ -102,7 +100,7 @@ pub enum Message {
     #[says("INQUIRY")]
     #[detail("asks for the outcome of transaction {id}")]
     #[asks]
-    Inquire { id: TransactionId },
+    Inquiry { id: TransactionId },
 }
 
 fn rejection_label(reason: RejectionReason) -> &'static str {

@@ -131,24 +131,17 @@ pub enum Timer {
     /// Fires when a coordinator has waited too long for a transaction's execution results or votes, so that it aborts the
     /// transaction.
     #[shown]
-    #[named("decide")]
-    DecisionTimeout,
+    VoteTimeout,
     /// A coordinator resends unacknowledged commits.
-    #[named("resend")]
-    ResendCommit,
+    Resend,
     /// An in-doubt participant inquires about the outcome.
     #[shown]
-    #[named("ask")]
-    InquireOutcome,
+    Inquiry,
     /// Fires when a participant has waited too long for a transaction's PREPARE, so that it aborts the transaction.
-    #[named("idle")]
-    PrepareTimeout,
-    #[named("think")]
-    ClientNextRequest,
-    #[named("retry")]
-    ClientRetry,
-    #[named("give-up")]
-    ClientGiveUp,
+    Idle,
+    Think,
+    Retry,
+    GiveUp,
 }
 
 #[sim::protocol(

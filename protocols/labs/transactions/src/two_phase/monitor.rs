@@ -156,7 +156,7 @@ impl sim::Monitor<TwoPhaseCommit> for Monitor {
         {
             let sentence =
                 format!("transaction {id} committed, but client {client} was told that its request failed");
-            report.violation(Atomicity, sentence);
+            report.violation(Atomic, sentence);
             report.concerns(&(id, client));
         }
         if let Some((log, _)) = state.and_then(Actor::log_with_durable_len) {
@@ -195,7 +195,7 @@ impl Monitor {
             let sentence = format!(
                 "transaction {id} was acknowledged to client {client}, but participant {shard} had {how} it"
             );
-            report.violation(AcknowledgedCommitIsDurable, sentence);
+            report.violation(Durability, sentence);
             report.concerns(&(id, client, shard));
         }
         self.apply_to_expected_balances(id);
@@ -225,7 +225,7 @@ impl Monitor {
                 let TrackedTransaction { client, request_number, .. } = *self.transactions.get(id)?;
                 self.refusals.record_commit(client, request_number?, *id).then_some((client, *id))
             }
-            (Fact::Client(ClientFact::Answered { .. }), Some(Actor::Client(client))) => {
+            (Fact::Client(ClientFact::ResponseReceived { .. }), Some(Actor::Client(client))) => {
                 Some((actor, self.refusals.record_refusal(actor, client.memory.last_refused.as_ref()?)?))
             }
             _ => None,
@@ -245,7 +245,9 @@ impl Monitor {
             Fact::Aborted { id, .. } => self.on_aborted(node, *id, report),
             Fact::Forgot { id } => self.on_coordinator_forgot_transaction(*id),
             Fact::Read { id, balances } => self.check_audit(*id, balances, report),
-            Fact::Client(ClientFact::Answered { answer, node: coordinator, .. }) if &**answer == "ok" => {
+            Fact::Client(ClientFact::ResponseReceived { answer, node: coordinator, .. })
+                if &**answer == "ok" =>
+            {
                 self.on_commit_acknowledged_to_client(node, *coordinator, report);
             }
             _ => {}
@@ -310,7 +312,7 @@ impl Monitor {
         let Some((other, how)) = failure else { return };
         let sentence =
             format!("participant {node} committed transaction {id}, but participant {other} {how} it");
-        report.violation(Atomicity, sentence);
+        report.violation(Atomic, sentence);
         report.concerns(&(id, node, other));
     }
 
@@ -322,7 +324,7 @@ impl Monitor {
         let changes = before.map_or_else(Arc::default, |part| Arc::clone(&part.changes));
         tracked.participants.insert(node, TrackedParticipant { state: Aborted, changes });
         self.check_aborted_or_lost_vote(node, id, report);
-        report.violation_if(is_unilateral, YesVoteIsBinding, || {
+        report.violation_if(is_unilateral, BindingVotes, || {
             format!(
                 "participant {node} voted yes on transaction {id} and then aborted it, although the \
                  coordinator had not decided to abort"
@@ -341,11 +343,11 @@ impl Monitor {
         if let Some((other, _)) = tracked.participants.iter().find(|(_, part)| part.state == Committed) {
             let sentence =
                 format!("participant {node} {how} transaction {id}, but participant {other} committed it");
-            report.violation(Atomicity, sentence);
+            report.violation(Atomic, sentence);
             report.concerns(&(id, node, other));
         }
         let client = tracked.client;
-        report.violation_if(tracked.is_acknowledged, AcknowledgedCommitIsDurable, || {
+        report.violation_if(tracked.is_acknowledged, Durability, || {
             format!("transaction {id} was acknowledged to client {client}, but participant {node} {how} it")
         });
         report.concerns(&(id, client, node));
@@ -415,7 +417,7 @@ impl Monitor {
         };
         let (found, listed) = (total_balance(balances), format_balances(balances));
         report.violation(
-            StrictSerializability,
+            StrictSerializable,
             format!("audit {id} read a total of {found} ({listed}), but {flaw}"),
         );
         report.concerns(&(id, tracked.client, self.oldest_missed_transfer(balances)));
@@ -460,7 +462,7 @@ impl Monitor {
             left_in_doubt |= !tracked.can_never_commit && !tracked.participants.is_empty();
             tracked.can_never_commit = true;
         }
-        report.goal_reached_if(left_in_doubt, SometimesCoordinatorCrashUndecided);
+        report.goal_reached_if(left_in_doubt, CrashBeforeDecision);
         let ids: Vec<_> = self.transactions.keys().copied().filter(is_own).collect();
         ids.into_iter().for_each(|id| self.remove_if_finished(id));
     }
@@ -475,7 +477,7 @@ impl Monitor {
     ) {
         let written = self.log_record_count_by_node.get(&node).copied().unwrap_or(0);
         let found = state.and_then(Actor::log_with_durable_len).map_or(0, |(log, _)| log.records().len());
-        report.goal_reached_if(found < written, SometimesUnsyncedRecordLoss);
+        report.goal_reached_if(found < written, UnsyncedLogRecordLost);
         if let Some(Actor::Coordinator(coordinator)) = state {
             // These decisions became durable before the crash, but may not have been announced.
             coordinator.write_ahead_log().log().unfinished.keys().for_each(|id| self.on_commit_decided(*id));
@@ -502,7 +504,7 @@ impl Monitor {
                 let sentence = format!(
                     "participant {node} voted yes on transaction {id} and then lost that vote in a crash"
                 );
-                report.violation(YesVoteIsBinding, sentence);
+                report.violation(BindingVotes, sentence);
                 report.concerns(&(id, node));
                 lost.push(*id);
                 VoteLost
@@ -526,7 +528,7 @@ impl Monitor {
         report: &mut MonitorReport,
     ) {
         for (account, coins) in shard.balances().filter(|(_, coins)| *coins < Coins(0)) {
-            report.violation(NoAccountOverdrawn, describe_overdraft(node, account, coins));
+            report.violation(NoOverdraft, describe_overdraft(node, account, coins));
             report.concerns(&(cause, node, account));
         }
         self.total_balance_by_shard.insert(node, shard.balances().map(|(_, coins)| coins).sum());
@@ -549,7 +551,7 @@ impl Monitor {
                         "participant {shard} has been in doubt about transaction {id} since \
                              {since}, although all faults have healed"
                     );
-                    report.violation(InDoubtResolved, sentence);
+                    report.violation(Termination, sentence);
                     report.concerns(&(id, shard));
                 }
             }
@@ -573,7 +575,7 @@ impl Monitor {
                 _ => wrong,
             }
         };
-        report.violation_if(in_accounts + on_its_way != total, MoneyConserved, describe);
+        report.violation_if(in_accounts + on_its_way != total, Conservation, describe);
         report.concerns(&transaction_resolved_by(fact).map(|id| (id, node)));
     }
 }
@@ -661,7 +663,7 @@ mod tests {
         // No shard states are supplied, so the totals never change. An unapplied change counts as in transit.
         let split = [both_yes(), vec![LOGGED, committed(N3), aborted(N4)]].concat();
         let found = broken(split);
-        assert!(found.contains(&"atomic") && found.contains(&"a yes is kept"), "{found:?}");
+        assert!(found.contains(&"atomic") && found.contains(&"binding-votes"), "{found:?}");
     }
 
     #[test]
@@ -673,16 +675,16 @@ mod tests {
         assert!(after(&mut watch, &[committed(N3)]).is_empty());
         watch.tracked_transaction_mut(ID).unwrap().participants.get_mut(&N4).unwrap().state =
             ParticipantState::VoteLost;
-        assert_eq!(after(&mut watch, &[(N3, Fact::HeldUp { in_doubt: 0, waiting: 0 })]), ["conservation"]);
+        assert_eq!(after(&mut watch, &[(N3, Fact::Blocked { in_doubt: 0, waiting: 0 })]), ["conservation"]);
     }
 
     #[test]
     fn detects_an_aborted_acknowledged_transfer() {
         let acknowledged = ok();
         let found = broken([both_yes(), vec![acknowledged.clone(), aborted(N3)]].concat());
-        assert!(found.contains(&"an ok is kept"), "{found:?}");
+        assert!(found.contains(&"durability"), "{found:?}");
         let found = broken([both_yes(), vec![aborted(N3), acknowledged]].concat());
-        assert!(found.contains(&"an ok is kept"), "{found:?}");
+        assert!(found.contains(&"durability"), "{found:?}");
     }
 
     #[test]
@@ -710,7 +712,7 @@ mod tests {
         let later = Time::millis(20_000);
         assert!(monitor.due().is_some_and(|due| due <= later));
         monitor.on_due(later, &mut report);
-        assert_eq!(violated_invariant_names(&report, Invariant::ALL), ["doubt ends"]);
+        assert_eq!(violated_invariant_names(&report, Invariant::ALL), ["termination"]);
     }
 
     #[test]
@@ -719,9 +721,9 @@ mod tests {
         assert!(after(&mut watch, &both_yes()).is_empty());
         let mut report = MonitorReport::default();
         watch.observe(Time::millis(3_000), N1, &MonitorEvent::Healed, None, &mut report);
-        let quiet = vec![(N3, Fact::HeldUp { in_doubt: 1, waiting: 0 }); 4];
+        let quiet = vec![(N3, Fact::Blocked { in_doubt: 1, waiting: 0 }); 4];
         assert!(after(&mut watch.clone(), &quiet).is_empty());
-        assert_eq!(after(&mut watch.clone(), &[&quiet[..], &quiet, &quiet].concat()), ["doubt ends"]);
+        assert_eq!(after(&mut watch.clone(), &[&quiet[..], &quiet, &quiet].concat()), ["termination"]);
         watch.observe(Time::millis(4_000), N1, &MonitorEvent::Disturbed, None, &mut report);
         assert!(after(&mut watch, &[&quiet[..], &quiet, &quiet].concat()).is_empty());
     }
@@ -757,7 +759,7 @@ mod tests {
 
     #[test]
     fn detects_a_yes_vote_lost_in_a_crash() {
-        for (records, expected) in [(vec![], vec!["a yes is kept"]), (vec![prepare(80)], vec![])] {
+        for (records, expected) in [(vec![], vec!["binding-votes"]), (vec![prepare(80)], vec![])] {
             let mut watch = watch();
             assert!(after(&mut watch, &both_yes()).is_empty());
             let branches = watch.placement;
@@ -768,8 +770,10 @@ mod tests {
     fn ok() -> (ActorId, Fact) {
         (
             C1,
-            Fact::Client(ClientFact::Answered {
-                text: "rent→food 20".into(), answer: "ok".into(), node: N1
+            Fact::Client(ClientFact::ResponseReceived {
+                text: "rent→food 20".into(),
+                answer: "ok".into(),
+                node: N1,
             }),
         )
     }
@@ -783,13 +787,13 @@ mod tests {
         after(&mut crashes_last, &[both_yes(), commit.clone()].concat());
         let shard = empty(&crashes_last);
         let found = started(&mut crashes_last, shard.clone());
-        assert!(found.contains(&"atomic") && found.contains(&"an ok is kept"), "{found:?}");
+        assert!(found.contains(&"atomic") && found.contains(&"durability"), "{found:?}");
 
         let mut crashes_first = watch();
         after(&mut crashes_first, &both_yes());
         started(&mut crashes_first, shard);
         let found = after(&mut crashes_first, &commit);
-        assert!(found.contains(&"atomic") && found.contains(&"an ok is kept"), "{found:?}");
+        assert!(found.contains(&"atomic") && found.contains(&"durability"), "{found:?}");
     }
 
     #[test]
@@ -797,7 +801,7 @@ mod tests {
         let abort = (N1, Fact::Decided { id: ID, commit: false, reason: Some(RejectionReason::TimedOut) });
         assert_eq!(
             broken([both_yes(), vec![abort, aborted(N3), aborted(N4), ok()]].concat()),
-            ["an ok is kept"]
+            ["durability"]
         );
     }
 
@@ -816,7 +820,7 @@ mod tests {
         let branches = watch.placement;
         let shard = |after| Shard::from_log(N3, branches, &log(&[prepare(after), LogRecord::Committed(ID)]));
         assert!(started(&mut watch, shard(0)).is_empty());
-        assert_eq!(started(&mut watch, shard(-1)), ["no account is overdrawn"]);
+        assert_eq!(started(&mut watch, shard(-1)), ["no-overdraft"]);
     }
 
     #[test]
@@ -824,6 +828,6 @@ mod tests {
         let mut watch = watch();
         let shard = Shard::from_log(N3, watch.placement, &TransactionLog::default());
         assert!(started(&mut watch, shard.clone()).is_empty());
-        assert_eq!(started(&mut watch, shard.with_orphaned_lock(RENT, ID)), ["locks are held by the living"]);
+        assert_eq!(started(&mut watch, shard.with_orphaned_lock(RENT, ID)), ["no-orphaned-locks"]);
     }
 }

@@ -96,7 +96,7 @@ pub(super) fn decides_commit(
 }
 
 pub(super) fn decides_abort(id: TransactionId, why: RejectionReason) -> impl FnOnce() -> String {
-    move || format!("aborts and forgets transaction {id}, because {}", why.describe())
+    move || format!("aborts and forgets transaction {id}, because {}", why.detail())
 }
 
 pub(super) fn forgets_early(id: TransactionId) -> impl FnOnce() -> String {
@@ -331,7 +331,7 @@ pub(super) fn aborts_in_doubt(
     restarted: bool,
     context: &Context<'_>,
 ) -> impl FnOnce() -> String + use<> {
-    let timeout = context.settings().ask;
+    let timeout = context.settings().inquiry_interval;
     move || {
         let when = if restarted { "its restart".to_owned() } else { format!("waiting {timeout}") };
         format!("has no decision for transaction {id} after {when} and aborts it, although it voted yes")

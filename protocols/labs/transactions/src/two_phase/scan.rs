@@ -45,7 +45,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, TwoPhaseCommit>) -> Vec<(Inv
         for account in branches.accounts_on(node) {
             let coins = log.balance(account, branches.opening);
             if coins < Coins(0) {
-                violations.push((Invariant::NoAccountOverdrawn, describe_overdraft(node, account, coins)));
+                violations.push((Invariant::NoOverdraft, describe_overdraft(node, account, coins)));
             }
         }
     }
@@ -57,13 +57,13 @@ pub(super) fn find_violations(cluster: &Cluster<'_, TwoPhaseCommit>) -> Vec<(Inv
         let sentence = format!(
             "the money in accounts ({in_accounts}) and in transit ({in_transit}) does not add up to {total}"
         );
-        violations.push((Invariant::MoneyConserved, sentence));
+        violations.push((Invariant::Conservation, sentence));
     }
     for (id, one) in &committed {
         let Some(other) = aborted.get(id) else { continue };
         let sentence =
             format!("participant {one} committed transaction {id}, but participant {other} aborted it");
-        violations.push((Invariant::Atomicity, sentence));
+        violations.push((Invariant::Atomic, sentence));
     }
     for (node, shard) in cluster.running(Actor::shard) {
         for (account, lock) in shard.locks().iter() {
@@ -107,7 +107,7 @@ mod tests {
             let age = WaitDiePriority { began: Time::ZERO, id: ID };
             log.apply(&LogRecord::Prepare { id: ID, age, writers: [N3].into(), changes, settled: ID });
             log.apply(&LogRecord::Committed(ID));
-            assert_eq!(finds(Invariant::NoAccountOverdrawn, &log, |shard| shard), overdrawn);
+            assert_eq!(finds(Invariant::NoOverdraft, &log, |shard| shard), overdrawn);
         }
     }
 

@@ -11,8 +11,7 @@ pub enum DeadlockPolicy {
     /// An older transaction waits and a younger one aborts, so no waits-for cycle can form.
     WaitDie,
     /// The transaction waits until its coordinator times out.
-    #[named("time-out")]
-    WaitUntilTimeout,
+    Timeout,
 }
 
 #[derive(Clone, Debug, sim::Settings)]
@@ -28,23 +27,23 @@ pub struct Settings {
     pub accounts: u8,
     /// Initial balance of each account.
     #[count(100, 0..=100_000, "coins")]
-    pub opening: Coins,
+    pub initial_balance: Coins,
     /// Number of clients.
     #[count(3, 0..=12, "clients")]
     pub clients: u16,
     /// How long a coordinator waits for the participants to execute a transaction, and then for their votes, before it
     /// aborts.
     #[span(800ms, 5ms..=60s)]
-    pub decide: Span,
+    pub vote_timeout: Span,
     /// How often an in-doubt participant asks for the outcome of a transaction.
     #[span(400ms, 5ms..=60s)]
-    pub ask: Span,
+    pub inquiry_interval: Span,
     /// How long a participant holds a transaction's locks without receiving PREPARE before it aborts the transaction.
     #[span(2s, 5ms..=120s)]
-    pub idle: Span,
+    pub idle_timeout: Span,
     /// How often a coordinator resends COMMIT to participants that have not acknowledged it.
     #[span(400ms, 5ms..=60s)]
-    pub resend: Span,
+    pub resend_interval: Span,
     /// Lets an in-doubt participant ask the other participants for the outcome, as well as the coordinator.
     #[switch(on)]
     pub cooperative: bool,
@@ -61,22 +60,22 @@ pub struct Settings {
     #[common(8ms)]
     pub sync_max: Span,
     #[common]
-    pub work: Span,
+    pub processing_time: Span,
     #[common]
     pub load: bool,
     #[common]
-    pub think: Span,
+    pub think_time: Span,
     /// Share of generated requests that are audits, which read every account.
     #[count(20, 0..=100, "%")]
     pub audits: u64,
     /// Largest amount that a generated transfer moves.
     #[count(40, 1..=100_000, "coins")]
-    pub amount: u64,
+    pub max_amount: u64,
     /// How long a client waits for a response before it retries at the same coordinator.
     #[span(700ms, 5ms..=60s)]
     pub timeout: Span,
     #[common(4s)]
-    pub give_up: Span,
+    pub client_deadline: Span,
     #[potholes]
     pub potholes: Potholes,
 }
@@ -86,94 +85,94 @@ pub struct Potholes {
     /// A participant votes yes before its prepare record is durable.
     #[breaks(
         "Vote yes before fsync",
-        Invariant::Atomicity,
-        Invariant::MoneyConserved,
-        Invariant::StrictSerializability,
-        Invariant::YesVoteIsBinding,
-        Invariant::AcknowledgedCommitIsDurable
+        Invariant::Atomic,
+        Invariant::Conservation,
+        Invariant::StrictSerializable,
+        Invariant::BindingVotes,
+        Invariant::Durability
     )]
     pub vote_before_durable: bool,
     /// An in-doubt participant aborts unilaterally when it receives no decision.
     #[breaks(
         "Abort while in doubt",
-        Invariant::Atomicity,
-        Invariant::MoneyConserved,
-        Invariant::StrictSerializability,
-        Invariant::YesVoteIsBinding,
-        Invariant::AcknowledgedCommitIsDurable,
-        Invariant::NoAccountOverdrawn
+        Invariant::Atomic,
+        Invariant::Conservation,
+        Invariant::StrictSerializable,
+        Invariant::BindingVotes,
+        Invariant::Durability,
+        Invariant::NoOverdraft
     )]
     pub abort_in_doubt: bool,
     /// A coordinator announces a commit before its commit record is durable.
     #[breaks(
         "Announce commit before logging it",
-        Invariant::Atomicity,
-        Invariant::MoneyConserved,
-        Invariant::StrictSerializability,
-        Invariant::YesVoteIsBinding,
-        Invariant::AcknowledgedCommitIsDurable
+        Invariant::Atomic,
+        Invariant::Conservation,
+        Invariant::StrictSerializable,
+        Invariant::BindingVotes,
+        Invariant::Durability
     )]
-    pub tell_before_logging: bool,
+    pub announce_before_logging: bool,
     /// A coordinator that is still collecting votes answers an inquiry with ABORT. Participants also inquire sooner, to
     /// expose the bug.
     #[breaks(
         "Presume abort while still deciding",
-        Invariant::Atomicity,
-        Invariant::MoneyConserved,
-        Invariant::StrictSerializability,
-        Invariant::YesVoteIsBinding,
-        Invariant::AcknowledgedCommitIsDurable
+        Invariant::Atomic,
+        Invariant::Conservation,
+        Invariant::StrictSerializable,
+        Invariant::BindingVotes,
+        Invariant::Durability
     )]
     pub presume_while_deciding: bool,
     /// A coordinator forgets a transaction as soon as it has sent COMMIT, without waiting for acknowledgements.
     #[breaks(
         "Forget a commit too early",
-        Invariant::Atomicity,
-        Invariant::MoneyConserved,
-        Invariant::StrictSerializability,
-        Invariant::YesVoteIsBinding,
-        Invariant::AcknowledgedCommitIsDurable
+        Invariant::Atomic,
+        Invariant::Conservation,
+        Invariant::StrictSerializable,
+        Invariant::BindingVotes,
+        Invariant::Durability
     )]
     pub forget_before_acks: bool,
     /// A participant acknowledges COMMIT before its own commit record is durable.
     #[breaks(
         "Acknowledge commit before fsync",
-        Invariant::Atomicity,
-        Invariant::MoneyConserved,
-        Invariant::StrictSerializability,
-        Invariant::YesVoteIsBinding,
-        Invariant::AcknowledgedCommitIsDurable
+        Invariant::Atomic,
+        Invariant::Conservation,
+        Invariant::StrictSerializable,
+        Invariant::BindingVotes,
+        Invariant::Durability
     )]
     pub ack_before_durable: bool,
     /// A participant releases its locks when it votes, instead of holding them until it learns the decision.
     #[breaks(
         "Release locks when voting",
-        Invariant::MoneyConserved,
-        Invariant::StrictSerializability,
-        Invariant::NoAccountOverdrawn
+        Invariant::Conservation,
+        Invariant::StrictSerializable,
+        Invariant::NoOverdraft
     )]
     pub unlock_at_vote: bool,
     /// An audit reads accounts without locking them, so it can see half of a transfer.
-    #[breaks("Audit without locks", Invariant::StrictSerializability)]
+    #[breaks("Audit without locks", Invariant::StrictSerializable)]
     pub audit_without_locks: bool,
     /// An in-doubt participant commits unilaterally when it receives no decision.
     #[breaks(
         "Commit while in doubt",
-        Invariant::Atomicity,
-        Invariant::MoneyConserved,
-        Invariant::StrictSerializability
+        Invariant::Atomic,
+        Invariant::Conservation,
+        Invariant::StrictSerializable
     )]
     pub commit_in_doubt: bool,
     /// A coordinator answers an inquiry with COMMIT even if it has no durable commit record.
     #[breaks(
         "Answer COMMIT without a record",
-        Invariant::Atomicity,
-        Invariant::MoneyConserved,
-        Invariant::StrictSerializability
+        Invariant::Atomic,
+        Invariant::Conservation,
+        Invariant::StrictSerializable
     )]
     pub commit_without_record: bool,
     /// A restarted coordinator sends no outcome for the transactions that it began before its crash.
-    #[breaks("Stay silent after a restart", Invariant::InDoubtResolved)]
+    #[breaks("Stay silent after a restart", Invariant::Termination)]
     pub silent_after_restart: bool,
 }
 
@@ -182,15 +181,15 @@ impl Settings {
         let mut settings = Self::read(parameters);
         if settings.potholes.presume_while_deciding {
             // An early inquiry reaches the coordinator while it is still collecting votes.
-            settings.ask = settings.ask.min(Span::millis(60));
+            settings.inquiry_interval = settings.inquiry_interval.min(Span::millis(60));
         }
         settings
     }
 
     /// Describes which participant stores each account. Participants have the node numbers that follow those of the coordinators.
     pub fn account_placement(&self) -> AccountPlacement {
-        let Self { coordinators, shards, accounts, opening, .. } = *self;
-        AccountPlacement { first: coordinators + 1, shards, accounts, opening }
+        let Self { coordinators, shards, accounts, initial_balance, .. } = *self;
+        AccountPlacement { first: coordinators + 1, shards, accounts, opening: initial_balance }
     }
 
     pub fn coordinators(&self) -> impl DoubleEndedIterator<Item = ActorId> + use<> {
@@ -205,7 +204,7 @@ impl Settings {
     /// time spent queued behind requests from every client. It assumes no faults, except for one sync that began while the disk
     /// was 100 times slower.
     pub fn max_message_exchange_time(&self) -> Span {
-        let busy = self.work * (4 * u64::from(self.clients) + 4);
+        let busy = self.processing_time * (4 * u64::from(self.clients) + 4);
         self.latency_max * 4 + self.sync_max * 4 + busy + Span::millis(500).max(self.sync_max * 100)
     }
 
@@ -215,17 +214,17 @@ impl Settings {
     }
 
     pub(super) fn load_relations(&self) -> [Relation; 2] {
-        let burst = self.work * (8 * u64::from(self.clients) + 8);
+        let burst = self.processing_time * (8 * u64::from(self.clients) + 8);
         [
             Relation::at_least(
                 "inquiry_interval",
-                self.ask,
+                self.inquiry_interval,
                 "the time to process a burst of messages",
                 burst,
             ),
             Relation::at_least(
                 "resend_interval",
-                self.resend,
+                self.resend_interval,
                 "the time to process a burst of messages",
                 burst,
             ),
@@ -235,6 +234,9 @@ impl Settings {
     /// How long a participant may stay in doubt after all faults have healed. It allows for two inquiries,
     /// because the first may reach a coordinator that has not decided yet.
     pub fn max_time_in_doubt(&self) -> Span {
-        self.ask * 2 + self.decide * 2 + self.resend + self.max_message_exchange_time()
+        self.inquiry_interval * 2
+            + self.vote_timeout * 2
+            + self.resend_interval
+            + self.max_message_exchange_time()
     }
 }

@@ -115,7 +115,7 @@ impl Shard {
             shard.recover_prepared_transaction(*id, prepared, context);
         }
         let (records, in_doubt) = (log.records().len(), log.prepared.len() as u64);
-        context.report_fact(Fact::Keeps { records, in_doubt });
+        context.report_fact(Fact::ParticipantStarted { records, in_doubt });
         if recovery.starts > 0 && in_doubt == 0 {
             context.rule("recover", narrate::recovers_nothing());
         }
@@ -211,20 +211,20 @@ impl Shard {
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
             Event::Message { from, message } => match message {
-                Message::Work { id, age, part, settled } => {
+                Message::Execute { id, age, part, settled } => {
                     self.on_execute_request(id, ParticipantTransaction::new(age, part, settled), context)
                 }
                 Message::Prepare { id, ticket, writers } => self.on_prepare(id, ticket, writers, context),
                 Message::Outcome { id, commit: true } => self.on_commit(from, id, context),
                 Message::Outcome { id, commit: false } => self.on_abort(from, id, context),
-                Message::Inquire { id } => self.on_inquiry(from, id, context),
+                Message::Inquiry { id } => self.on_inquiry(from, id, context),
                 _ => {}
             },
-            Event::Timer(Timer::InquireOutcome) => {
+            Event::Timer(Timer::Inquiry) => {
                 self.inquiry_timer.mark_fired();
                 self.inquire_about_outcomes(false, context);
             }
-            Event::Timer(Timer::PrepareTimeout) => self.abort_idle_transactions(context),
+            Event::Timer(Timer::Idle) => self.abort_idle_transactions(context),
             Event::Synced(sync) => self.on_synced(sync, context),
             _ => {}
         }
@@ -258,7 +258,7 @@ impl Shard {
         }
         task.execution_nonce = context.new_rng().random_u64();
         task.arrival_sequence_number = self.arrived_transaction_count;
-        task.abort_or_inquire_at = context.monotonic_time() + context.settings().idle;
+        task.abort_or_inquire_at = context.monotonic_time() + context.settings().idle_timeout;
         self.transactions.insert(id, task);
         self.try_lock_and_execute(id, context);
     }
@@ -310,7 +310,7 @@ impl Shard {
         let locked = task.part.is_write() || !context.settings().potholes.audit_without_locks;
         let Some(task) = self.transactions.get_mut(&id) else { return };
         (task.stage, task.changes) = (Executed, changes.into());
-        context.report_fact(Fact::Worked { id, locked });
+        context.report_fact(Fact::Executed { id, locked });
         let (part, changes) = (task.part, Arc::clone(&task.changes));
         if locked && let Some((other, _)) = self.pending_write(part) {
             context.rule("vote", narrate::takes_released_lock(id, *other));
@@ -336,12 +336,12 @@ impl Shard {
         let Some(task) = self.transactions.get(&id) else { return };
         let accounts = task.part.accounts(self.id, &self.placement);
         let balances = accounts.into_iter().map(|account| (account, self.balance(account))).collect();
-        context.send(id.coordinator, Message::Worked { id, ticket: task.execution_nonce, balances });
+        context.send(id.coordinator, Message::Executed { id, ticket: task.execution_nonce, balances });
     }
 
     fn refuse_execution(&mut self, id: TransactionId, reason: RejectionReason, context: &mut Context<'_>) {
         self.drop_transaction(id, context);
-        context.send(id.coordinator, Message::Refused { id, reason });
+        context.send(id.coordinator, Message::Rejected { id, reason });
     }
 
     /// Removes a transaction and releases its locks, which lets waiting transactions proceed.
@@ -356,7 +356,7 @@ impl Shard {
         let mut waiting: Vec<_> = waiting.map(|task| (task.age, task.arrival_sequence_number)).collect();
         match context.settings().deadlocks {
             DeadlockPolicy::WaitDie => waiting.sort_by_key(|(age, _)| *age),
-            DeadlockPolicy::WaitUntilTimeout => waiting.sort_by_key(|(_, arrived)| *arrived),
+            DeadlockPolicy::Timeout => waiting.sort_by_key(|(_, arrived)| *arrived),
         }
         for (age, _) in waiting {
             if self.is_in_stage(age.id, WaitingForLock) {
@@ -373,13 +373,13 @@ impl Shard {
             // Unless this PREPARE is stale, a crash or an abort has discarded the work, so it cannot commit.
             if !self.log().committed.contains(&id) && !self.log().is_finished_everywhere(id) {
                 context.rule("vote", narrate::votes_no_unknown(id));
-                context.send(id.coordinator, Message::Voted { id, vote: Vote::No });
+                context.send(id.coordinator, Message::Vote { id, vote: Vote::No });
             }
             return;
         };
         // A duplicate PREPARE must get the same vote, because the coordinator may have acted on the first.
         match task.stage {
-            InDoubt => return context.send(id.coordinator, Message::Voted { id, vote: Vote::Yes }),
+            InDoubt => return context.send(id.coordinator, Message::Vote { id, vote: Vote::Yes }),
             // The vote will be sent when the record is durable.
             Preparing(_) => return,
             Executed | WaitingForLock => {}
@@ -389,7 +389,7 @@ impl Shard {
         // changed.
         if task.stage != Executed || task.execution_nonce != nonce {
             context.rule("vote", narrate::votes_no_lost_work(id));
-            context.send(id.coordinator, Message::Voted { id, vote: Vote::No });
+            context.send(id.coordinator, Message::Vote { id, vote: Vote::No });
             return self.abort_unprepared(id, AbortCause::PrepareForLostWork, context);
         }
 
@@ -398,7 +398,7 @@ impl Shard {
         if !task.part.is_write() {
             context.report_fact(Fact::Voted { id, vote: Vote::ReadOnly });
             context.rule("vote", narrate::votes_read_only(id));
-            context.send(id.coordinator, Message::Voted { id, vote: Vote::ReadOnly });
+            context.send(id.coordinator, Message::Vote { id, vote: Vote::ReadOnly });
             return self.drop_transaction(id, context);
         }
 
@@ -412,7 +412,7 @@ impl Shard {
         let (writers, changes) = (Arc::clone(&task.writer_shards), Arc::clone(&task.changes));
         let (age, settled) = (task.age, task.coordinator_low_water_mark);
         let record = LogRecord::Prepare { id, age, writers, changes, settled };
-        let yes = Message::Voted { id, vote: Vote::Yes };
+        let yes = Message::Vote { id, vote: Vote::Yes };
         // Pothole: YES leaves first, so a crash can erase changes that the other participants commit.
         if context.settings().potholes.vote_before_durable {
             context.rule("vote", narrate::votes_yes_early(id));
@@ -435,7 +435,7 @@ impl Shard {
     fn enter_in_doubt(&mut self, id: TransactionId, context: &mut Context<'_>) {
         let Some(task) = self.transactions.get_mut(&id) else { return };
         task.stage = InDoubt;
-        task.abort_or_inquire_at = context.monotonic_time() + context.settings().ask;
+        task.abort_or_inquire_at = context.monotonic_time() + context.settings().inquiry_interval;
         context.report_fact(Fact::Prepared { id, changes: Arc::clone(&task.changes) });
         // Pothole: another transaction can now use the old balances, and one of the two updates is lost.
         if context.settings().potholes.unlock_at_vote {
@@ -499,7 +499,8 @@ impl Shard {
     /// Asks for the outcome of each in-doubt transaction whose next inquiry is due, or of every in-doubt transaction if
     /// `includes_not_yet_due` is set. It asks the coordinator and, with cooperative termination, the other writing participants.
     fn inquire_about_outcomes(&mut self, includes_not_yet_due: bool, context: &mut Context<'_>) {
-        let (now, again) = (context.monotonic_time(), context.monotonic_time() + context.settings().ask);
+        let (now, again) =
+            (context.monotonic_time(), context.monotonic_time() + context.settings().inquiry_interval);
         let in_doubt = self.deadlines(ParticipantTransaction::is_in_doubt);
         for id in keys_with_due_deadlines(in_doubt, if includes_not_yet_due { Time::MAX } else { now }) {
             // Pothole: the participant stops waiting and aborts, although the others may have committed.
@@ -521,10 +522,10 @@ impl Shard {
             context.report_fact(Fact::Inquires { id });
             context.rule("inquire", narrate::inquires(id, context));
             context.concerns(&id);
-            context.send(id.coordinator, Message::Inquire { id });
+            context.send(id.coordinator, Message::Inquiry { id });
             let peers = task.writer_shards.iter().copied().filter(|peer| *peer != self.id);
             if context.settings().cooperative {
-                context.broadcast(peers, &Message::Inquire { id });
+                context.broadcast(peers, &Message::Inquiry { id });
             }
         }
     }
@@ -584,12 +585,12 @@ impl Shard {
     fn rearm_timers_and_report_blocked(&mut self, context: &mut Context<'_>) {
         let ask = self.deadlines(ParticipantTransaction::is_in_doubt).map(|(_, due)| due).min();
         let give_up = self.deadlines(ParticipantTransaction::can_abort).map(|(_, due)| due).min();
-        self.inquiry_timer.set(Timer::InquireOutcome, ask, context);
-        self.idle_transaction_timer.set(Timer::PrepareTimeout, give_up, context);
+        self.inquiry_timer.set(Timer::Inquiry, ask, context);
+        self.idle_transaction_timer.set(Timer::Idle, give_up, context);
         let held_up = self.blocked_transaction_counts();
         if held_up != self.last_reported_blocked_transaction_counts {
             self.last_reported_blocked_transaction_counts = held_up;
-            context.report_fact(Fact::HeldUp { in_doubt: held_up.0, waiting: held_up.1 });
+            context.report_fact(Fact::Blocked { in_doubt: held_up.0, waiting: held_up.1 });
         }
     }
 }

@@ -13,7 +13,6 @@ use std::fmt;
 /// A coordinator logs nothing when a transaction begins, so it cannot resume its counter after a restart.
 /// Instead, it makes a new incarnation number durable before it assigns any ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, sim::ToValue)]
-#[value(self.recorded_name())]
 pub struct TransactionId {
     pub coordinator: ActorId,
     /// The coordinator's incarnation, starting at 1.
@@ -34,14 +33,6 @@ impl fmt::Display for TransactionId {
 }
 
 impl TransactionId {
-    /// The ID as it appears among the values of a fact, such as `n1.4`. Released conditions and JSON output use this form.
-    fn recorded_name(self) -> Arc<str> {
-        match self.life {
-            0 | 1 => format!("{}.{}", self.coordinator, self.number).into(),
-            life => format!("{}.{life}.{}", self.coordinator, self.number).into(),
-        }
-    }
-
     /// A number derived from the ID, which selects the colour of the transaction's log records. It is not
     /// unique.
     pub fn log_record_colour_index(self) -> u64 {

@@ -42,7 +42,7 @@ fn describe_coordinator(coordinator: &Coordinator, view: &mut ActorView) {
     if !open.is_empty() {
         view.badge = format!("{} open", open.len());
     }
-    view.add_field("life", "incarnation", coordinator.incarnation(), "coordinates");
+    view.add_field("incarnation", "incarnation", coordinator.incarnation(), "coordinator-started");
     let phases = open.iter().map(|(id, open)| match &open.phase {
         TransactionPhase::Executing => format!("{id} executing"),
         TransactionPhase::Voting => format!("{id} collecting votes"),
@@ -51,7 +51,7 @@ fn describe_coordinator(coordinator: &Coordinator, view: &mut ActorView) {
     });
     view.add_field("open", "open transactions", join_or_fallback(phases, "; ", "none"), "begun");
     view.add_field("undecided", "undecided transactions", undecided, "decided");
-    view.add_field("untold", "unacknowledged commits", untold, "logged");
+    view.add_field("unacknowledged", "unacknowledged commits", untold, "logged");
     add_transaction_log_fields(coordinator.write_ahead_log().log(), view);
     add_forced_record_field(coordinator.write_ahead_log(), view);
 }
@@ -71,9 +71,9 @@ fn describe_participant(shard: &Shard, view: &mut ActorView) {
     let held = shard.locks().iter().flat_map(|(account, lock)| {
         lock.holders.iter().map(move |claim| format!("{account} by {}", claim.age.id))
     });
-    view.add_field("in_doubt", "transactions in doubt", in_doubt, "held-up");
-    view.add_field("waiting", "waiting for a lock", waiting, "held-up");
-    view.add_field("held", "locked accounts", join_or_fallback(held, ", ", "none"), "worked");
+    view.add_field("in_doubt", "transactions in doubt", in_doubt, "blocked");
+    view.add_field("waiting", "waiting for a lock", waiting, "blocked");
+    view.add_field("locks", "locked accounts", join_or_fallback(held, ", ", "none"), "executed");
     for (account, coins) in shard.balances() {
         view.add_field(account.name(), account.name(), coins, "committed");
     }
@@ -103,8 +103,8 @@ fn add_forced_record_field(disk: &WriteAheadLog<TransactionLog>, view: &mut Acto
 /// Fills in the fields of a node that is down, from its disk.
 fn describe_crashed_node(log: &TransactionLog, view: &mut ActorView) {
     if log.life > 0 {
-        view.add_field("life", "incarnation on disk", log.life, "coordinates");
-        view.add_field("untold", "unacknowledged commits", log.unfinished.len(), "logged");
+        view.add_field("incarnation", "incarnation on disk", log.life, "coordinator-started");
+        view.add_field("unacknowledged", "unacknowledged commits", log.unfinished.len(), "logged");
     }
     for (account, coins) in log.written_balances() {
         view.add_field(account.name(), account.name(), coins, "committed");

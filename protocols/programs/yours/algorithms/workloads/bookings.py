@@ -29,7 +29,7 @@ def keys(op: Op, action: str) -> set[int]:
 
 def may_overlap(other: Op, op: Op) -> bool:
     # A transaction can still commit after its client has timed out.
-    return other.end is None or other.end + (0 if other.response else setting("settle")) >= op.start
+    return other.end is None or other.end + (0 if other.response else setting("convergence_time")) >= op.start
 
 
 class Checker(BaseChecker):
@@ -37,7 +37,7 @@ class Checker(BaseChecker):
         self.recent: list[Op] = []
 
     def invoked(self, op: Op) -> None:
-        horizon = now() - setting("timeout") - setting("settle")
+        horizon = now() - setting("timeout") - setting("convergence_time")
         self.recent = [other for other in self.recent if other.end is None or other.end >= horizon] + [op]
 
     def completed(self, op: Op) -> None:

@@ -83,7 +83,7 @@ class Checker(BaseChecker):
             if known.stream[2] == key and all(put.precedes(known) for put in sources):
                 violation("causal-reads", f"{got}, although it already depends on {known.op.client}'s later put of {known.op.request['value']}",
                           about=subjects_of_get(op) + [known.op.client, known.op.request["value"]])
-        if min(calm_for(), now() - self.last_put.get(key, 0)) >= setting("settle") + now() - op.start:
+        if min(calm_for(), now() - self.last_put.get(key, 0)) >= setting("convergence_time") + now() - op.start:
             first = self.settled.setdefault(key, op)
             if first.response.get("value") != value:
                 violation("convergence", f"{got} and {first.client} got another value, long after the last put",

@@ -46,7 +46,7 @@ class Checker(BaseChecker):
 
     def completed(self, op: Op) -> None:
         self.expect_success(op, "eventual-leader")
-        if op.ok and calm_for() >= now() - op.start + setting("settle"):
+        if op.ok and calm_for() >= now() - op.start + setting("convergence_time"):
             self.expect_highest(op.node, op.response.get("leader"))
 
     def tick(self) -> None:

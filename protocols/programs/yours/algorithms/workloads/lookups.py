@@ -22,7 +22,7 @@ class Checker(BaseChecker):
         if not isinstance(key, int):
             return
         self.expect_success(op, "correct-lookups")
-        if op.ok and calm_for() >= now() - op.start + setting("settle"):
+        if op.ok and calm_for() >= now() - op.start + setting("convergence_time"):
             owner = min(live_nodes(), key=lambda node: (POSITIONS[node] - key) % SIZE)
             found = op.response.get("owner")
             if found != owner:

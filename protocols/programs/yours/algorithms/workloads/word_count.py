@@ -50,7 +50,7 @@ class Checker(BaseChecker):
         if workers < 1:
             return
         # Fewer workers need more rounds of tasks.
-        allowed = (setting("settle") + 3600 // workers) * self.slowdown * (1 + self.abandoned)
+        allowed = (setting("convergence_time") + 3600 // workers) * self.slowdown * (1 + self.abandoned)
         if min(calm_for(), now() - self.since) > allowed:
             for client, op in self.pending.items():
                 label = "count " + " ".join([str(word) for word in op.request["words"]])

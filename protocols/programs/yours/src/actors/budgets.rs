@@ -45,7 +45,7 @@ impl RunBudgets {
     pub fn new(settings: &Settings) -> Self {
         let node_count = u64::from(settings.nodes);
         // The requests per second that clients make if each takes one round trip. Requests by hand count as ten.
-        let cycle = (settings.think + settings.latency_min + settings.latency_max).0.max(1);
+        let cycle = (settings.think_time + settings.latency_min + settings.latency_max).0.max(1);
         let busy_clients = u64::from(settings.total_clients()) * u64::from(settings.load);
         let requests = (busy_clients * Span::secs(1).0 / cycle).max(10);
         // Very fast clients must not buy a program the right to compute without end.

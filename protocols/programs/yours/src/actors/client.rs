@@ -156,7 +156,7 @@ impl WorkloadClient {
         if let [verb, words @ ..] = &words[..] {
             return Self::read_under(settings, verb, words).map(Some).map_err(WorkloadError::of_class);
         }
-        context.set_timer(Timer::ClientNextRequest, context.settings().think.max(Span::millis(10)));
+        context.set_timer(Timer::Think, context.settings().think_time.max(Span::millis(10)));
         Ok(None)
     }
 
@@ -252,7 +252,8 @@ pub(crate) fn request_label(request: &WorkloadRequest) -> String {
 pub(crate) fn displayed_label(label: &str, request: &WorkloadRequest) -> String {
     match (request.function, request_type(request), &request.input[..]) {
         ("add", "broadcast", [message]) => format!("broadcast {}", summarize_json_for_trace(message)),
-        _ => crate::display::names::trace_text_for_display(label).into_owned(),
+        ("assign", request_type, _) => request_type.to_owned(),
+        _ => label.to_owned(),
     }
 }
 
@@ -341,15 +342,12 @@ impl Requests for WorkloadClient {
     type Protocol = UserProgramProtocol;
     type Request = PlannedRequest;
 
-    const TIMERS: ClientTimers<Timer> = ClientTimers {
-        think: Timer::ClientNextRequest,
-        retry: Timer::ClientRetry,
-        give_up: Timer::ClientGiveUp,
-    };
+    const TIMERS: ClientTimers<Timer> =
+        ClientTimers { think: Timer::Think, retry: Timer::Retry, give_up: Timer::GiveUp };
 
     fn pace(settings: &Settings) -> RequestPacing {
         // A timed client sets its own timer.
-        let think = if maelstrom::is_selected(settings) { Span::ZERO } else { settings.think };
+        let think = if maelstrom::is_selected(settings) { Span::ZERO } else { settings.think_time };
         RequestPacing { think: settings.load.then_some(think), give_up: settings.timeout }
     }
 
@@ -461,7 +459,7 @@ impl Requests for WorkloadClient {
         let question = self.pending_request.clone()?;
         let message = Message::client_request(question.function, &question.body, open.number);
         self.latest = Some((open.request.clone(), Arc::clone(&question), open.node));
-        context.report_fact(Fact::Asked { text: Arc::clone(&self.label), node: open.node, question });
+        context.report_fact(Fact::RequestSent { text: Arc::clone(&self.label), node: open.node, question });
         context.rule("client", || format!("sends its request {} to {}", open.number, open.node));
         context.send(open.node, message);
         None
@@ -488,7 +486,7 @@ impl Requests for WorkloadClient {
             Some(outcome) => outcome,
             None => match &mut client.memory.timed {
                 Some(timed) => timed.on_response(node, &question, &body, context),
-                None => client.memory.generator.handle_response_with_stable_errors(&question, &body),
+                None => client.memory.generator.handle_response(&question, &body),
             },
         };
         let is_indefinite = matches!(answer, Ok(RequestOutcome::Unknown(..)));
@@ -507,7 +505,13 @@ impl Requests for WorkloadClient {
                 if let Some(result) = describe_result(question.function, &output, algorithm.is_none()) {
                     context.describe_response(open.id, result);
                 }
-                context.report_fact(Fact::Answered { text, answer, node, question, output: output.into() });
+                context.report_fact(Fact::ResponseReceived {
+                    text,
+                    answer,
+                    node,
+                    question,
+                    output: output.into(),
+                });
                 (OperationOutcome::Ok, values)
             }
             Ok(RequestOutcome::Failed(code, why)) => {
@@ -535,7 +539,7 @@ impl Requests for WorkloadClient {
             }
             Err(why) => {
                 context.describe_response(open.id, format_args!("invalid response: {why}"));
-                context.report_fact(Fact::Nonsense {
+                context.report_fact(Fact::InvalidResponse {
                     text: request_label(&question).into(),
                     why: why.as_str().into(),
                     node,

@@ -48,7 +48,7 @@ pub enum Fact {
     /// The program logged `text`. For a script, `line` is the source line of the `log()` call. For an external program, the
     /// text came from standard error and `line` is 0.
     #[says("{me} logs “{text}”")]
-    Says { text: Arc<str>, line: u32 },
+    Logs { text: Arc<str>, line: u32 },
     /// An error in the program stopped the node. `line` is 0 for an external program, and for a program of several
     /// files, whose `text` starts with the line and the file.
     #[says("{me} stops{}: {}", errors::at_program_line_phrase(*line), errors::reword_error_with_hint(text))]
@@ -57,7 +57,7 @@ pub enum Fact {
     /// A client sent the request `question` to `node`. `text` is the request's short label.
     #[says("{me} sends the request “{}” to {node}", displayed_label(text, question))]
     #[values(text, node)]
-    Asked { text: Arc<str>, node: ActorId, question: SharedRequest },
+    RequestSent { text: Arc<str>, node: ActorId, question: SharedRequest },
     /// A request succeeded. `text` and `answer` are short labels for the request and its result, and `output` is the result.
     #[says(
         "{node} responds to {me}'s request “{}” with {}",
@@ -66,7 +66,13 @@ pub enum Fact {
     )]
     #[values(text, answer, node)]
     #[matters]
-    Answered { text: Arc<str>, answer: Arc<str>, node: ActorId, question: SharedRequest, output: Arc<[Json]> },
+    ResponseReceived {
+        text: Arc<str>,
+        answer: Arc<str>,
+        node: ActorId,
+        question: SharedRequest,
+        output: Arc<[Json]>,
+    },
     /// A node responded to the request labelled `text` with the error `why`. The request may still have taken effect.
     #[says("{node} responds to {me}'s request “{}” with the error “{why}”", displayed_label(text, question))]
     #[matters]
@@ -82,11 +88,11 @@ pub enum Fact {
     #[says(
         "{node} sends an invalid response to {me}'s request “{}”: {}",
         displayed_label(text, question),
-        workload::stable_error_to_display_text(why)
+        why
     )]
     #[matters]
     #[values(text, why, node)]
-    Nonsense {
+    InvalidResponse {
         text: Arc<str>,
         why: Arc<str>,
         node: ActorId,

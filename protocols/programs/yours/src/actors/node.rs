@@ -230,7 +230,7 @@ impl Node {
                 });
                 self.run_handler_reporting_errors(Input::Message { message, sender }, context);
             }
-            Event::Timer(Timer::Own(place)) => {
+            Event::Timer(Timer::Timer(place)) => {
                 let name = self.timer_names.get(usize::from(place)).map_or("", |name| name);
                 let chosen = alarms::position(place);
                 let input = if self.python.is_some() && name == ALARM_TIMER || chosen.is_some() {
@@ -266,7 +266,7 @@ impl Node {
 
     /// Runs one handler of the program, applies its effects, and then reports any error.
     fn run_handler_reporting_errors(&mut self, input: Input, context: &mut Context<'_>) {
-        context.simulate_processing_time(context.settings().work);
+        context.simulate_processing_time(context.settings().processing_time);
         let outcome = context
             .event_settings()
             .program
@@ -475,7 +475,7 @@ impl Node {
                     whole.as_ref().map_or_else(|| text.clone(), crate::display::tree::to_text)
                 });
                 self.interruptible_sends = 0;
-                context.report_fact(Fact::Says { text: text.into(), line });
+                context.report_fact(Fact::Logs { text: text.into(), line });
             }
             HostEffect::Print(text) => {
                 env.run_budgets.charge_log_line(&text, context)?;
@@ -524,7 +524,7 @@ impl Node {
     /// Looks up a timer by the name that the program gave it. Returns `None` if the program has not used that name.
     pub(crate) fn timer_named(&self, name: &str) -> Option<Timer> {
         let index = self.timer_names.iter().position(|known| **known == *name)?;
-        u16::try_from(index).ok().map(Timer::Own)
+        u16::try_from(index).ok().map(Timer::Timer)
     }
 
     /// The name that the program gave to `Timer::Own(index)`.

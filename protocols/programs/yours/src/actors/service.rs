@@ -45,7 +45,7 @@ impl ServiceActor {
             self.respond(from, message, context);
         }
         if let Some((due, ..)) = self.1.front() {
-            context.set_timer(Timer::ClientNextRequest, due.since(now));
+            context.set_timer(Timer::Think, due.since(now));
         }
     }
 

@@ -4,7 +4,7 @@ use super::assumptions::{self, Assumptions};
 use super::history::History;
 use super::{Algorithm, FAMILY, Files, OWN_LAB_ID};
 use crate::actors::groups::{GroupPlan, icon_named};
-use crate::checks::invariants::Invariant::OneLeaderPerTerm;
+use crate::checks::invariants::Invariant::ElectionSafety;
 use crate::display::names::DISPLAY_NAMES;
 use crate::settings::Settings;
 use sim::client::parse_node;
@@ -23,9 +23,9 @@ const SHARED_SETTINGS: [&str; 10] = [
     "latency_min",
     "latency_max",
     "load",
-    "think",
+    "think_time",
     "timeout",
-    "settle",
+    "convergence_time",
     "request_mix",
     "vary_nodes",
 ];
@@ -37,7 +37,7 @@ const USUAL_FAULTS: &str = "crash, partition, one-way-partition, loss, duplicati
 /// The limit of the `yours` lab.
 const MAX_NODES: i64 = 25;
 /// The guarantees of the `yours` lab that every algorithm has. The first two keep their indices, and the algorithm's own follow.
-pub(super) const SHARED_GUARANTEES: [&str; 3] = ["no mistake", "answers fit", OWN_INVARIANTS];
+pub(super) const SHARED_GUARANTEES: [&str; 3] = ["no-program-errors", "valid-responses", OWN_INVARIANTS];
 pub(super) const OWN_INVARIANTS: &str = "own-invariants";
 
 const FAULTS: [(&str, FaultClass); 11] = [
@@ -163,8 +163,8 @@ impl Header {
         about: &mut LabDescription,
         check: LineCheck,
     ) -> Result<Parameters, Mistake> {
-        let mut base =
-            Parameters::defaults(Settings::PARAMETERS).with_name_aliases(DisplayNames::new(DISPLAY_NAMES));
+        let mut base = Parameters::defaults(Settings::PARAMETERS)
+            .with_names(DisplayNames::new(DISPLAY_NAMES).of_lab("yours"));
         assign(&mut base, "workload=echo services=off read_all_nodes=off language=python")
             .map_err(|error| (None, error))?;
         let lines = (1u32..).zip(text.lines().map(str::trim));
@@ -225,9 +225,12 @@ impl Header {
         })
     }
 
-    /// Whether `id` is that of election safety, and the lab has the setting that asks for it.
-    fn has_election_guarantee(&self, id: &str) -> bool {
-        id == OneLeaderPerTerm.name() && self.shared_settings.contains(&ELECTION_SAFETY)
+    /// Whether `id` is that of election safety, and the lab has the setting that asks for it. A guarantee of the lab's
+    /// own may have the same ID, and then takes its place.
+    pub(super) fn has_election_guarantee(&self, id: &str) -> bool {
+        id == ElectionSafety.name()
+            && self.shared_settings.contains(&ELECTION_SAFETY)
+            && self.guarantees.iter().all(|own| own.id != id)
     }
 
     fn read_line(
@@ -391,7 +394,7 @@ impl Header {
                 (spec.kind, spec.doc) = (ParameterKind::Count { min: 0, max: 12 }, "The number of clients.");
             } else if spec.id == "timeout" {
                 spec.doc = "How long a client waits for a response before giving up.";
-            } else if spec.id == "settle" {
+            } else if spec.id == "convergence_time" {
                 spec.doc = "How long the cluster has to recover from a fault before its liveness is judged.";
             }
             all.push(spec);

@@ -72,7 +72,7 @@ pub(super) fn word_to_json(word: &str) -> Json {
     word.parse::<i64>().map_or_else(|_| Json::from(word), Json::from)
 }
 
-/// Interprets a successful response to `get` or `append`. The errors are hashed.
+/// Interprets a successful response to `get` or `append`.
 pub(super) fn read_list_response(verb: &str, body: &Map<String, Json>) -> Result<RequestOutcome, String> {
     let shown = |value: Option<&Json>| shorten::after(&value.unwrap_or(&Json::Null).to_string(), 80);
     if body.get("type").and_then(|kind| kind.as_str()?.strip_suffix("_ok")) != Some(verb) {

@@ -4,7 +4,7 @@ use super::definition::{ELECTION_SAFETY, Guarantee, OWN_INVARIANTS, SHARED_GUARA
 use super::{Algorithm, assumptions, own};
 use crate::LAB;
 use crate::actors::groups;
-use crate::checks::invariants::Invariant::OneLeaderPerTerm;
+use crate::checks::invariants::Invariant::ElectionSafety;
 use crate::languages::program::Program;
 use crate::settings::Settings;
 use sim::command::{Command, CommandError, TimedCommand};
@@ -43,7 +43,7 @@ impl Algorithm {
         let max_latency = parameters.get_span("latency_min").max(parameters.get_span("latency_max"));
         let is_slower = max_latency > self.base.get_span("latency_max");
         let is_timely = if guarantee.is_liveness {
-            !is_slower && change("timeout").is_ge() && change("settle").is_ge()
+            !is_slower && change("timeout").is_ge() && change("convergence_time").is_ge()
         } else {
             !is_slower || self.header.assumptions.faults.contains(&FaultClass::Delay)
         };
@@ -63,7 +63,7 @@ impl Lab for Algorithm {
     }
 
     fn names(&self) -> DisplayNames {
-        DisplayNames::new(self.names).with_potholes(self.potholes)
+        DisplayNames::new(self.names).of_lab("yours").with_potholes(self.potholes)
     }
 
     fn card(&self) -> &'static str {
@@ -140,8 +140,8 @@ impl Lab for Algorithm {
         let own = self.header.guarantees.iter().filter(|it| self.offers(it, parameters)).map(|it| it.id);
         let shared = SHARED_GUARANTEES.into_iter().filter(|id| *id != OWN_INVARIANTS || has_invariants);
         let faults = self.header.assumptions.tolerated_faults();
-        let elections = (self.own_text.is_some() && parameters.get_switch(ELECTION_SAFETY))
-            .then(|| OneLeaderPerTerm.name());
+        let elections = Some(ElectionSafety.name())
+            .filter(|id| self.header.has_election_guarantee(id) && parameters.get_switch(ELECTION_SAFETY));
         own.chain(elections).chain(shared).map(|id| GuaranteeClaim::always(id, &faults)).collect()
     }
 

@@ -77,16 +77,18 @@ impl AlgorithmMonitor {
                 self.calm_since = None;
                 json!(["started", id])
             }
-            Fact::Says { text, .. } => {
+            Fact::Logs { text, .. } => {
                 self.latest_output = Some((actor, Output::Line(Arc::clone(text))));
                 json!(["logged", id, &**text])
             }
-            Fact::Asked { node, question, .. } => json!(["invoked", id, node.to_string(), question.body]),
-            Fact::Answered { .. } | Fact::Refused { .. } => {
+            Fact::RequestSent { node, question, .. } => {
+                json!(["invoked", id, node.to_string(), question.body])
+            }
+            Fact::ResponseReceived { .. } | Fact::Refused { .. } => {
                 self.latest_output = response.map(|body| (actor, Output::Response(Arc::new(body.clone()))));
                 json!(["completed", id, response])
             }
-            Fact::GaveUp { .. } | Fact::Nonsense { .. } => json!(["completed", id, null]),
+            Fact::GaveUp { .. } | Fact::InvalidResponse { .. } => json!(["completed", id, null]),
             Fact::Becomes { .. } | Fact::Fails { .. } => return,
         };
         self.notify(at, &event, report);

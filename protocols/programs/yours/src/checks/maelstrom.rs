@@ -20,7 +20,7 @@ const MAX_BACKLOG: u64 = 8;
 
 /// When the final reads start, or `None` if the run is not a test like Maelstrom's.
 pub fn final_reads_start(settings: &Settings) -> Option<Time> {
-    is_selected(settings).then(|| WORKLOAD_START + settings.time_limit + settings.settle)
+    is_selected(settings).then(|| WORKLOAD_START + settings.time_limit + settings.convergence_time)
 }
 
 pub(crate) fn is_selected(settings: &Settings) -> bool {
@@ -65,12 +65,12 @@ pub fn reported_outcome(
     request: &WorkloadRequest,
 ) -> Option<RequestOutcome> {
     Some(match fact.downcast()? {
-        Fact::Answered { output, .. } => RequestOutcome::Ok(output.to_vec()),
+        Fact::ResponseReceived { output, .. } => RequestOutcome::Ok(output.to_vec()),
         Fact::Refused { .. } => {
             let ErrorResponse { code, text } = trace.annotation(fact.event)?;
             request.error_outcome(*code, text.clone())
         }
-        Fact::Nonsense { .. } => MaelstromClient::malformed_outcome(),
+        Fact::InvalidResponse { .. } => MaelstromClient::malformed_outcome(),
         Fact::GaveUp { .. } => request.timeout_outcome(),
         _ => return None,
     })
@@ -100,7 +100,7 @@ impl TimedClient {
             steps: or(settings.max_txn_length, usual.steps),
         };
         let offset = match index < settings.clients {
-            true => Span(settings.think.0 * u64::from(index) / u64::from(settings.clients))
+            true => Span(settings.think_time.0 * u64::from(index) / u64::from(settings.clients))
                 .min(settings.time_limit),
             // This client only makes final reads.
             false => settings.time_limit,
@@ -116,7 +116,8 @@ impl TimedClient {
     /// Returns the request that is due now. Otherwise it sets the timer for the next one, if there is one.
     pub fn next_request(&mut self, context: &mut Context<'_>) -> Option<WorkloadRequest> {
         let (now, settings) = (context.monotonic_time(), context.settings());
-        let (think, clients, final_reads) = (settings.think, settings.clients, final_reads_start(settings)?);
+        let (think, clients, final_reads) =
+            (settings.think_time, settings.clients, final_reads_start(settings)?);
         if self.commit.is_some() {
             return self.commit.take();
         }
@@ -141,7 +142,7 @@ impl TimedClient {
     pub fn set_timer(&self, context: &mut Context<'_>) {
         let wait =
             if self.commit.is_some() { 0 } else { self.due.0.saturating_sub(context.monotonic_time().0) };
-        context.set_timer(Timer::ClientNextRequest, Span(wait).max(Span::micros(1)));
+        context.set_timer(Timer::Think, Span(wait).max(Span::micros(1)));
     }
 
     /// Interprets a response, and logs any flaw that Maelstrom tolerates.
@@ -155,7 +156,7 @@ impl TimedClient {
         let mut outcome = self.client.interpret(request, body).map(|(outcome, flaw)| {
             if let Some(flaw) = flaw {
                 context
-                    .report_fact(Fact::Says { text: format!("{node} {}", flaw.warning()).into(), line: 0 });
+                    .report_fact(Fact::Logs { text: format!("{node} {}", flaw.warning()).into(), line: 0 });
             }
             outcome
         });

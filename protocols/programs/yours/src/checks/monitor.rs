@@ -194,7 +194,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
         Self {
             workload: settings.workload,
             node_count: settings.nodes,
-            allowed_convergence_time: settings.settle,
+            allowed_convergence_time: settings.convergence_time,
             final_reads_start: super::maelstrom::final_reads_start(settings),
             health: ClusterHealth::default(),
             pending_requests: SortedMap::new(),
@@ -339,20 +339,20 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
         }
         if let Some(algorithm) = &mut self.algorithm {
             algorithm.on_fact(at, actor, fact, reply.map(|reply| &*reply.body), report);
-            if !matches!(fact, Fact::Fails { .. } | Fact::Nonsense { .. }) {
+            if !matches!(fact, Fact::Fails { .. } | Fact::InvalidResponse { .. }) {
                 return;
             }
         }
         match fact {
-            Fact::Starts { time } if *time > 1 => report.goal_reached(Invariant::SometimesNodeRestarts),
+            Fact::Starts { time } if *time > 1 => report.goal_reached(Invariant::NodeRestarts),
             Fact::Fails { line, text } => {
                 let location = state.and_then(|actor| actor.node()?.panic_location());
                 let location = location.unwrap_or_else(|| errors::at_program_line_phrase(*line));
                 let error = errors::reword_error_with_hint(text);
-                report.violation(Invariant::NoProgramError, format!("{actor} stopped{location}: {error}"));
+                report.violation(Invariant::NoProgramErrors, format!("{actor} stopped{location}: {error}"));
             }
-            Fact::Asked { question, .. } => self.on_request(at, actor, question),
-            Fact::Answered { question, output, node, .. } => {
+            Fact::RequestSent { question, .. } => self.on_request(at, actor, question),
+            Fact::ResponseReceived { question, output, node, .. } => {
                 let Some((_, sent_at)) = self.pending_requests.remove(&actor) else { return };
                 self.failure_streak_by_request_type.remove(&question.function);
                 let attempt = Attempt { client: actor, request: question, sent_at, ended_at: at };
@@ -384,12 +384,11 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
                 }
                 self.on_request_failed(at, actor, is_indefinite, report);
             }
-            Fact::Nonsense { text, why, node, .. } => {
+            Fact::InvalidResponse { text, why, node, .. } => {
                 let text = match self.pending_requests.remove(&actor) {
                     Some((request, _)) => crate::actors::client::displayed_label(text, &request),
                     None => text.to_string(),
                 };
-                let why = workload::stable_error_to_display_text(why);
                 let sentence =
                     format!("{node} sent an invalid response to {actor}'s request “{text}”: {why}");
                 report.violation(Invariant::ValidResponses, sentence);
@@ -397,7 +396,7 @@ impl sim::Monitor<UserProgramProtocol> for Monitor {
             }
             Fact::GaveUp { .. } => {
                 self.on_request_failed(at, actor, true, report);
-                report.goal_reached(Invariant::SometimesClientTimesOut);
+                report.goal_reached(Invariant::ClientTimesOut);
             }
             _ => {}
         }
@@ -537,7 +536,7 @@ impl Monitor {
                 "{count} cas requests in a row were refused although the key had the expected value, most \
                  recently {client}'s “{label}”"
             );
-            report.violation(Invariant::RequestsServedAfterHealing, sentence);
+            report.violation(Invariant::Availability, sentence);
             report.concerns(&[client, crate::actors::client::node_of(client, self.node_count)]);
             // All keys share a few values, so only its label identifies the write.
             report.concerns(
@@ -574,7 +573,7 @@ impl Monitor {
                 let sentence = format!(
                     "a write to key {key} was acknowledged at {at}, but {node} told {client} that the key {found}"
                 );
-                convergence.report_miss(Invariant::NoLostWrites, sentence, report);
+                convergence.report_miss(Invariant::NoLostValues, sentence, report);
                 report.concerns(&(to_plain_text(key), client, node, writer));
             }
         }
@@ -650,7 +649,7 @@ impl Monitor {
                 "{count} {kind} requests in a row have failed or timed out although no fault is active, most \
                  recently {client}'s"
             );
-            report.violation(Invariant::RequestsServedAfterHealing, sentence);
+            report.violation(Invariant::Availability, sentence);
             report.concerns(&[client, crate::actors::client::node_of(client, self.node_count)]);
         }
     }
@@ -728,7 +727,7 @@ impl Monitor {
                         "{client} was told that {leader} is the leader of term {term}, but an earlier response \
                          named {first}"
                     );
-                    report.violation(Invariant::OneLeaderPerTerm, sentence);
+                    report.violation(Invariant::ElectionSafety, sentence);
                     report.concerns(&(
                         client,
                         leaders,
@@ -769,9 +768,9 @@ impl Monitor {
                 // After a fault, the network may have delivered the request twice, and at-least-once logs are allowed.
                 DuplicateMessage | AbortedRead if healed_at != Some(Time::ZERO) => continue,
                 FabricatedMessage | FabricatedCommittedOffset | AbortedRead => Invariant::NoFabricatedValues,
-                InconsistentOffset | DuplicateMessage => Invariant::OneMessagePerOffset,
+                InconsistentOffset | DuplicateMessage => Invariant::ConsistentOffsets,
                 NonMonotonicPoll | SkippedMessage => Invariant::NoSkippedMessages,
-                LostMessage | LostCommit => Invariant::NoLostWrites,
+                LostMessage | LostCommit => Invariant::NoLostValues,
                 _ => Invariant::ValidResponses,
             };
             match rule {

@@ -70,12 +70,12 @@ impl Failure {
             Self::Error(ProgramError { line, text, .. }) => {
                 let sentence =
                     format!("an invariant has an error at {}: {}", at(line), reword_error_with_hint(&text));
-                report.violation(Invariant::NoProgramError, sentence);
+                report.violation(Invariant::NoProgramErrors, sentence);
             }
             Self::OverBudget => {
                 let sentence = "the invariants have used all the steps that this run allows. They run after every event, so \
                                 check less each time, such as only the end of a log";
-                report.violation(Invariant::NoProgramError, sentence.to_owned());
+                report.violation(Invariant::NoProgramErrors, sentence.to_owned());
             }
         }
     }

@@ -96,9 +96,9 @@ pub(crate) fn node_loss_scripts(settings: &Settings) -> Vec<Vec<TimedCommand>> {
         return Vec::new();
     }
     let may_crash = crate::lab::fault_model(settings).contains(&FaultClass::Crash);
-    let cut = Time::ZERO + settings.settle;
+    let cut = Time::ZERO + settings.convergence_time;
     let crash = cut + settings.max_recovery_time();
-    let heal = crash + settings.settle + (settings.timeout + settings.think) * REQUESTS;
+    let heal = crash + settings.convergence_time + (settings.timeout + settings.think_time) * REQUESTS;
     let script = |node| {
         let who = ActorSelector::Actor(node);
         let steps = [

@@ -10,5 +10,5 @@ pub(crate) fn find_violations(cluster: &Cluster<'_, UserProgramProtocol>) -> Opt
     let program = &cluster.settings.program;
     let error = program.get().err().filter(|_| program.external.is_none())?;
     let text = crate::languages::errors::reword_error_with_hint(&error.text);
-    Some((Invariant::NoProgramError, format!("{}: {text}", program.locate(error.line))))
+    Some((Invariant::NoProgramErrors, format!("{}: {text}", program.locate(error.line))))
 }

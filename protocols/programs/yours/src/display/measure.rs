@@ -11,9 +11,9 @@ sim::measures! {
     let answers = ResponseStats::from_ok_or_failed_operations(trace, end);
 
     /// Requests per second that got a definite response.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// The share of finished requests that got a definite response, whether a success or an error.
-    available in "%" = answers.success_percent();
+    availability in "%" = answers.success_percent();
     /// The median time from a request to its response.
     latency in "ms" = answers.latency_percentile_ms(50);
     /// The 99th percentile of the time from a request to its response.
@@ -21,7 +21,7 @@ sim::measures! {
     /// The average number of messages between nodes, and between nodes and services, per client request.
     messages = server_to_server_message_count(trace) as f64 / trace.timeline.operations.len() as f64;
     /// The number of times that an error in the program stopped a node.
-    mistakes = count_facts!(trace, Fact::Fails { .. });
+    program_errors = count_facts!(trace, Fact::Fails { .. });
 }
 
 /// Counts the messages between nodes, and between nodes and services.
@@ -36,7 +36,7 @@ fn server_to_server_message_count(trace: &Trace) -> usize {
 sim::plots! {
     /// Requests per second that succeeded, and requests per second that failed or timed out.
     "answers": "Throughput" in "1/s" {
-        "answered" => PlottedQuantity::SuccessRate,
-        "refused or given up" => PlottedQuantity::FailureRate,
+        "successful" => PlottedQuantity::SuccessRate,
+        "failed or timed out" => PlottedQuantity::FailureRate,
     }
 }

@@ -1,13 +1,6 @@
-//! Display titles and aliases for the IDs of this lab. Programs invent their own messages and fields, so those have no aliases.
+//! The titles of the IDs of this lab. Programs invent their own messages and fields, so those have no titles.
 
-use sim::names::{Name, Reword};
-use std::borrow::Cow;
-
-/// Translates text recorded in a run, such as a request's label, to the wording that users see. The recorded text itself cannot
-/// be reworded, because it is hashed.
-pub(crate) fn trace_text_for_display(text: &str) -> Cow<'_, str> {
-    DISPLAY_NAMES.reword(text)
-}
+use sim::names::Name;
 
 pub(crate) const DISPLAY_NAMES: &[Name] = &[
     // Settings
@@ -15,7 +8,7 @@ pub(crate) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("nodes", "Nodes").with_real_world_equivalent("Maelstrom: --node-count"),
     Name::setting("clients", "Clients").with_real_world_equivalent("Maelstrom: --concurrency"),
     Name::setting("timeout", "Client timeout"),
-    Name::setting("settle", "Convergence time").with_alias("convergence_time"),
+    Name::setting("convergence_time", "Convergence time"),
     Name::setting("fault_model", "Fault model"),
     Name::choice("fault_model=all", "All faults"),
     Name::choice("fault_model=frequent-duplicates", "All faults, with frequent duplicates"),
@@ -96,49 +89,42 @@ pub(crate) const DISPLAY_NAMES: &[Name] = &[
     Name::choice("workload=txn-list-append", "List-append transactions"),
     Name::choice("workload=txn-rw-register", "Read-write transactions"),
     // Potholes
-    Name::pothole("count_twice", "With deduplication", "Without deduplication")
-        .with_alias("no_deduplication"),
+    Name::pothole("no_deduplication", "With deduplication", "Without deduplication"),
     Name::pothole("last_message_wins", "Stale gossip ignored", "Stale gossip accepted"),
-    Name::pothole("forget_sync", "With flush", "Without flush").with_alias("no_flush"),
+    Name::pothole("no_flush", "With flush", "Without flush"),
     // Guarantees
-    Name::guarantee("no mistake", "No program errors", "Program error").with_alias("no-program-errors"),
-    Name::guarantee("answers fit", "Valid responses", "Invalid response").with_alias("valid-responses"),
-    Name::guarantee("no id twice", "Unique IDs", "Duplicate ID").with_alias("unique-ids"),
-    Name::guarantee("nothing made up", "No fabricated values", "Fabricated value")
-        .with_alias("no-fabricated-values"),
-    Name::guarantee("nothing lost", "No lost values", "Lost value").with_alias("no-lost-values"),
-    Name::guarantee("the sum is right", "Counter accuracy", "Wrong counter value")
-        .with_alias("counter-accuracy"),
-    Name::guarantee("one holder", "Mutual exclusion", "Two lock holders").with_alias("mutual-exclusion"),
-    Name::guarantee("one leader a term", "Election Safety", "Two leaders in one term")
-        .with_alias("election-safety"),
-    Name::guarantee("one message a place", "Consistent offsets", "Two messages at one offset")
-        .with_alias("consistent-offsets"),
-    Name::guarantee("nothing skipped", "Ordered, gap-free polls", "Skipped or reordered message")
-        .with_alias("no-skipped-messages"),
-    Name::guarantee("requests are served", "Availability", "Requests keep failing")
-        .with_alias("availability"),
+    Name::guarantee("no-program-errors", "No program errors", "Program error"),
+    Name::guarantee("valid-responses", "Valid responses", "Invalid response"),
+    Name::guarantee("unique-ids", "Unique IDs", "Duplicate ID"),
+    Name::guarantee("no-fabricated-values", "No fabricated values", "Fabricated value"),
+    Name::guarantee("no-lost-values", "No lost values", "Lost value"),
+    Name::guarantee("counter-accuracy", "Counter accuracy", "Wrong counter value"),
+    Name::guarantee("mutual-exclusion", "Mutual exclusion", "Two lock holders"),
+    Name::guarantee("election-safety", "Election Safety", "Two leaders in one term"),
+    Name::guarantee("consistent-offsets", "Consistent offsets", "Two messages at one offset"),
+    Name::guarantee("no-skipped-messages", "Ordered, gap-free polls", "Skipped or reordered message"),
+    Name::guarantee("availability", "Availability", "Requests keep failing"),
     Name::guarantee("majority-progress", "Progress on a majority", "Majority makes no progress"),
     Name::guarantee("survives-node-loss", "Data survives node loss", "Data lost with one node"),
     Name::guarantee("own-invariants", "Your invariants", "Invariant violated"),
     // Coverage goals
-    Name::coverage("a node starts again", "A node restarts").with_alias("node-restarts"),
-    Name::coverage("a client gives up", "A client times out").with_alias("client-times-out"),
+    Name::coverage("node-restarts", "A node restarts"),
+    Name::coverage("client-times-out", "A client times out"),
     // Measures
-    Name::measure("available", "Availability").with_alias("availability").higher_is_better(),
+    Name::measure("availability", "Availability").higher_is_better(),
     Name::measure("latency", "Median latency"),
     Name::measure("latency_99", "99th percentile latency"),
     Name::measure("messages", "Messages per request"),
-    Name::measure("mistakes", "Program errors").with_alias("program_errors"),
+    Name::measure("program_errors", "Program errors"),
     // Facts
     Name::fact("starts", "Node started"),
     Name::fact("becomes", "Role changed"),
-    Name::fact("says", "Log output").with_alias("logs"),
+    Name::fact("logs", "Log output"),
     Name::fact("fails", "Program error"),
-    Name::fact("asked", "Request sent"),
-    Name::fact("answered", "Response received"),
+    Name::fact("request-sent", "Request sent"),
+    Name::fact("response-received", "Response received"),
     Name::fact("refused", "Error response"),
-    Name::fact("nonsense", "Invalid response").with_alias("invalid-response"),
+    Name::fact("invalid-response", "Invalid response"),
     Name::fact("gave-up", "Client timed out"),
     // Fields and messages that the lab adds to those of the program
     Name::field("disk", "Stored on disk"),
@@ -153,7 +139,7 @@ pub(crate) const DISPLAY_NAMES: &[Name] = &[
     Name::role("backup", "backup"),
     Name::role("replica", "replica"),
     Name::state_panel("What nodes remember", "Node state"),
-    Name::timer("own", "program").with_alias("timer"),
+    Name::timer("timer", "program"),
     // Commands
     Name::command("broadcast", "Broadcast", "{who} broadcasts {1}"),
     Name::command("add", "Add", "{who} adds {1}"),
@@ -172,9 +158,4 @@ pub(crate) const DISPLAY_NAMES: &[Name] = &[
     Name::command("send", "Send to a log", "{who} appends message {2} to log {1}"),
     Name::command("poll", "Poll a log", "{who} polls log {1} from offset {2}"),
     Name::command("txn", "Transaction", "{who} runs the transaction “{rest}”"),
-    // Texts that are hashed or that goals can match
-    Name::reworded("assign", "list_committed_offsets"),
-    Name::reworded("1 keys", "1 key"),
-    Name::reworded("answered", "successful"),
-    Name::reworded("refused or given up", "failed or timed out"),
 ];

@@ -276,7 +276,7 @@ fn one_line(text: &str, max_chars: usize) -> String {
 
 fn requests_panel(cluster: &Cluster<'_, UserProgramProtocol>, past: &TraceSoFar<'_>) -> Panel {
     let settings = cluster.settings;
-    let period = past.timeline_window((settings.think * 8).max(Span::secs(1)).min(Span::secs(20)));
+    let period = past.timeline_window((settings.think_time * 8).max(Span::secs(1)).min(Span::secs(20)));
     let mut lanes = Swimlanes::new(period);
     for client in (1..=settings.total_clients()).map(ActorId::client) {
         let usual = ActorId::node((client.number() - 1) % settings.nodes + 1);

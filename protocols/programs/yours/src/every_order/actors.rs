@@ -395,7 +395,7 @@ fn python_of(actor: Option<&Actor>) -> Option<&PythonNode> {
 /// A timer's index depends on the order in which the node first used each name, so the search goes by the name.
 fn timer_name(isolated: &Isolated, timer: Timer) -> String {
     match (&isolated.actor, timer) {
-        (Some(Actor::Node(node)), Timer::Own(index)) if let Some(name) = node.timer_name(index) => {
+        (Some(Actor::Node(node)), Timer::Timer(index)) if let Some(name) = node.timer_name(index) => {
             format!("“{name}”")
         }
         _ => format!("{timer:?}"),

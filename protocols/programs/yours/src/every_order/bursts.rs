@@ -35,7 +35,7 @@ pub(super) struct Bursts {
 
 impl Bursts {
     pub fn new(world: &World, overtaking: Overtaking) -> Self {
-        let work = world.max_processing_time(world.settings().work);
+        let work = world.max_processing_time(world.settings().processing_time);
         let max_events = world.min_latency().0 / work.0.max(1);
         Self {
             overtaking,

@@ -342,7 +342,7 @@ impl Judge {
 
 /// Whether a client reports `fact` as it begins or ends an operation.
 fn is_in_history(fact: &Fact) -> bool {
-    !matches!(fact, Fact::Starts { .. } | Fact::Becomes { .. } | Fact::Says { .. } | Fact::Fails { .. })
+    !matches!(fact, Fact::Starts { .. } | Fact::Becomes { .. } | Fact::Logs { .. } | Fact::Fails { .. })
 }
 
 fn first_violation(findings: &MonitorReport, task: &Task) -> Option<&'static str> {

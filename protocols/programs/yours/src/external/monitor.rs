@@ -81,7 +81,7 @@ impl ReportMonitor {
     /// Returns whether `fact` needs no further checks. Once a guarantee is violated, it is no news that the program exits or that
     /// requests fail.
     pub fn absorbs(&mut self, actor: ActorId, fact: &Fact, report: &mut MonitorReport) -> bool {
-        if let Fact::Says { text, .. } = fact
+        if let Fact::Logs { text, .. } = fact
             && let Some((name, text)) = workload::parse_violation(text)
         {
             self.violate(actor, name, text, report);

@@ -19,7 +19,7 @@ type MessageBody = Map<String, Json>;
 
 /// The timer that wakes the external program when it has asked to sleep. If several sleeps are in progress, it fires when the
 /// first one ends.
-const ALARM_TIMER: Timer = Timer::Own(0);
+const ALARM_TIMER: Timer = Timer::Timer(0);
 /// How long a program has to answer `init` and `topology`. It is the same as in Maelstrom.
 const SETUP_TIMEOUT: Span = Span::secs(10);
 /// The longest sleep that a program can schedule. Longer sleeps are capped at this, which still outlasts any run.
@@ -215,7 +215,7 @@ impl ExternalNode {
     /// Runs the program once for each queued input line. If `has_alarm_fired` is set, a sleep has ended, so it first runs the
     /// program once without input. If the program fails, only this node stops; if its output is unavailable, the whole run halts.
     fn run_pending_steps(&mut self, has_alarm_fired: bool, context: &mut Context<'_>) {
-        context.simulate_processing_time(context.settings().work);
+        context.simulate_processing_time(context.settings().processing_time);
         let mut outcome = if has_alarm_fired { self.run_program_step(None, context) } else { Ok(()) };
         while outcome.is_ok()
             && let Some(line) = self.queued_stdin_lines.pop_front()
@@ -227,7 +227,7 @@ impl ExternalNode {
             Err(NodeHaltReason::Failure(_)) if self.reported.has_violation => {
                 self.is_frozen = true;
                 context.cancel_timer(ALARM_TIMER);
-                context.report_fact(Fact::Says { text: "(the program has stopped)".into(), line: 0 });
+                context.report_fact(Fact::Logs { text: "(the program has stopped)".into(), line: 0 });
             }
             Err(NodeHaltReason::Failure(sentence)) => {
                 let sentence = sentence.trim_end_matches('.');
@@ -237,7 +237,6 @@ impl ExternalNode {
                 context.assert_or_abort(false, || {
                     sentence.strip_prefix("The ").map_or_else(|| sentence.to_owned(), |rest| format!("the {rest}"))
                 });
-                // The fact is hashed, so it cannot gain the location.
                 context.report_fact(Fact::Fails { line: 0, text: sentence.into() });
             }
             Err(NodeHaltReason::OutputUnavailable(reason)) => context.halt_run(&format!(
@@ -304,7 +303,7 @@ impl ExternalNode {
                 || self.reported.has_violation != had_violation)
         {
             context.record_output(0, || if report.is_some() { text.clone() } else { line.to_owned() });
-            context.report_fact(Fact::Says { text: text.into(), line: 0 });
+            context.report_fact(Fact::Logs { text: text.into(), line: 0 });
         }
     }
 

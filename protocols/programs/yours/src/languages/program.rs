@@ -107,7 +107,7 @@ impl Program {
     ///
     /// # Errors
     /// Returns the error in the wording that users see, with a hint if there is one. In contrast, [`Program::parse`] returns
-    /// the internal error text, which must never change because it can end up in a run's trace hash.
+    /// the internal error text.
     pub fn validate(text: &str) -> Result<(), ProgramError> {
         let text = &*sim::lab::code::without_markdown_fence(text);
         if text.trim().is_empty() {

@@ -58,8 +58,7 @@ pub fn to_json(value: &Value) -> Result<Json, String> {
     })
 }
 
-/// Summarises a JSON value for the run's trace, as in `7`, `milk` or `5 items`. The wording must never change, because it is part
-/// of the trace's hash.
+/// Summarises a JSON value for the run's trace, as in `7`, `milk` or `5 items`.
 pub fn summarize_json_for_trace(value: &Json) -> String {
     match value {
         Json::Null => "nothing".to_owned(),
@@ -74,8 +73,7 @@ pub fn summarize_json_for_trace(value: &Json) -> String {
     }
 }
 
-/// Summarises a JSON value for display, such as `7`, `null` or `(1 entry)`. Unlike the text of [`summarize_json_for_trace`], this text
-/// is not hashed, so its wording may change.
+/// Summarises a JSON value for display, such as `7`, `null` or `(1 entry)`.
 pub fn summarize_json_for_display(value: &Json) -> String {
     let (count, noun) = match value {
         Json::Null => return "null".to_owned(),

@@ -31,7 +31,7 @@ impl BuiltInLanguage {
 
 /// The lab's potholes, as edits to `counter.py`. They keep its line numbers, because the editor shows the correct program.
 pub(crate) const PYTHON_BUG_EDITS: [BugInjectionEdit; 3] = [
-    (|potholes| potholes.count_twice, "if not is_duplicate:", "if True:"),
+    (|potholes| potholes.no_deduplication, "if not is_duplicate:", "if True:"),
     (|potholes| potholes.last_message_wins, "if theirs[\"changes\"] > ", "if theirs[\"changes\"] != "),
-    (|potholes| potholes.forget_sync, "flush()  # holds the response until the addition is durable", "pass"),
+    (|potholes| potholes.no_flush, "flush()  # holds the response until the addition is durable", "pass"),
 ];

@@ -47,9 +47,11 @@ fn violates(mut run: Run, commands: &[(u64, &str)]) -> bool {
 
 #[test]
 fn a_request_overtakes_a_message_to_oneself_only_if_the_node_or_its_disk_takes_time() {
-    for (before, work, can_overtake) in
-        [("flush()", "work=0s", true), ("pass", "work=20us", true), ("pass", "work=0s", false)]
-    {
+    for (before, work, can_overtake) in [
+        ("flush()", "processing_time=0s", true),
+        ("pass", "processing_time=20us", true),
+        ("pass", "processing_time=0s", false),
+    ] {
         let run = late_lock(before, work);
         assert_eq!(violates(run.clone(), &[(1, "acquire c1"), (1, "acquire c2")]), can_overtake);
         assert_eq!(failure(&check(run, TWO_ACQUIRES)).is_some(), can_overtake, "{before}, {work}");
@@ -76,9 +78,11 @@ const RACE_WITH_REPLY: &str = "class Node:
 
 #[test]
 fn a_reply_overtakes_messages_to_oneself_only_if_they_outlast_a_round_trip() {
-    for (length, work, can_overtake) in
-        [("3", "work=20us", false), ("5", "work=15ms", true), ("150", "work=200us", true)]
-    {
+    for (length, work, can_overtake) in [
+        ("3", "processing_time=20us", false),
+        ("5", "processing_time=15ms", true),
+        ("150", "processing_time=200us", true),
+    ] {
         let run =
             program_run(&RACE_WITH_REPLY.replace("$length", length), &["workload=echo", "nodes=2", work]);
         assert_eq!(violates(run.clone(), &[(100, "echo c1 tea")]), can_overtake, "{length}, {work}");
@@ -221,7 +225,7 @@ fn a_crashed_node_misses_a_message_on_a_fifo_link_without_a_loss() {
 
 #[test]
 fn a_guide_makes_the_board_fine_enough_to_play_the_failure() {
-    let mut playback = started(late_lock("flush()", "work=20us"));
+    let mut playback = started(late_lock("flush()", "processing_time=20us"));
     playback.request_order_guide(scope(TWO_ACQUIRES)).unwrap();
     playback.finish_order_check();
     assert_eq!(playback.board().unwrap().granularity, Granularity::All);
@@ -242,7 +246,7 @@ fn a_guide_makes_the_board_fine_enough_to_play_the_failure() {
 
 #[test]
 fn a_check_that_is_stopped_in_its_second_pass_is_no_proof() {
-    let playback = started(late_lock("pass", "work=20us"));
+    let playback = started(late_lock("pass", "processing_time=20us"));
     let mut check = Check::new(&playback, &scope(TWO_ACQUIRES), Options::default()).unwrap();
 
     // The first pass ends within one slice, and finds no failure.
@@ -255,7 +259,7 @@ fn a_check_that_is_stopped_in_its_second_pass_is_no_proof() {
 #[test]
 fn a_partition_that_will_heal_is_refused() {
     let mut playback = started(on_fifo_links("True"));
-    playback.issue_command(parse_command("cut n1 | n2 for 1s").unwrap()).unwrap();
+    playback.issue_command(parse_command("partition n1 | n2 for 1s").unwrap()).unwrap();
 
     let refusal = Check::new(&playback, &scope("elect c1"), Options::default()).err().unwrap();
     assert!(refusal.reason.contains("partition"), "{refusal}");

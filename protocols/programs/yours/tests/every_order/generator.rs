@@ -169,7 +169,7 @@ impl Case {
     /// The start of the run, in move mode. Nodes are so slow that any move can overtake a message to oneself.
     pub fn board(&self) -> Playback {
         let mut run = self.run();
-        run.parameters.assign("work=10ms").unwrap();
+        run.parameters.assign("processing_time=10ms").unwrap();
         let mut playback = started(run);
         playback.issue_command(ModeCommand::On(Granularity::Plain).into()).unwrap();
         playback

@@ -117,7 +117,7 @@ fn new_run(code: &str, processing_time: &str) -> Run {
     for setting in settings.split(' ') {
         run.parameters.assign(setting).unwrap();
     }
-    run.parameters.assign(&format!("work={processing_time}")).unwrap();
+    run.parameters.assign(&format!("processing_time={processing_time}")).unwrap();
     run
 }
 
@@ -240,8 +240,12 @@ fn a_violation_in_a_timed_run_is_never_proved_impossible() {
         let mut case = Case::new(seed);
         let violation = (0..pick_by_test_depth(16, 60)).find_map(|_| case.timed_violation());
         let answer = case.check();
-        let context =
-            format!("case {seed}, “{}”, work={}\n{}", case.scope(), case.processing_time, case.code);
+        let context = format!(
+            "case {seed}, “{}”, processing_time={}\n{}",
+            case.scope(),
+            case.processing_time,
+            case.code
+        );
 
         match (&answer, violation) {
             (Answer::Fails(_), violation) => confirmed += u64::from(violation.is_some()),

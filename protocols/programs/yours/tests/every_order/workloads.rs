@@ -29,7 +29,7 @@ fn violated(code: &str, workload: &str, scope_text: &str) -> Option<&'static str
 #[test]
 fn a_counter_is_always_the_sum_of_some_additions() {
     let code = NAIVE.replace("READ", "{'value': sum(self.added)}");
-    let made_up = Some("nothing made up");
+    let made_up = Some("no-fabricated-values");
     assert_eq!(violated(&code, "g-counter", "add c1 7; read c1; duplicates=1"), made_up);
     assert_eq!(violated(&code, "pn-counter", "add c1 7; add c1 -9; read c1; losses=1; timeouts=1"), None);
 
@@ -48,7 +48,7 @@ fn a_refused_addition_must_not_be_read() {
     for (workload, verb, read) in reads {
         let refusing = |code| NAIVE.replace("READ", read).replace("reply(r)", &format!("fail(r, {code})"));
         let scope = format!("{verb} c1 7; read c1");
-        assert_eq!(violated(&refusing(11), workload, &scope), Some("nothing made up"), "{workload}");
+        assert_eq!(violated(&refusing(11), workload, &scope), Some("no-fabricated-values"), "{workload}");
         assert_eq!(violated(&refusing(13), workload, &scope), None, "{workload}");
     }
 }
@@ -58,7 +58,7 @@ fn a_set_must_not_repeat_a_text_and_a_move_names_a_broadcast() {
     let code = NAIVE.replace("READ", "{'messages': self.added}");
     let check = check(&code, "broadcast", "broadcast c1 milk; read c1; duplicates=1");
     let failure = failure(&check).unwrap();
-    assert_eq!(failure.guarantee, "answers fit");
+    assert_eq!(failure.guarantee, "valid-responses");
     assert!(moves_of(&check, failure).contains(&"deliver c1→n1 broadcast".to_owned()));
 }
 
@@ -85,7 +85,7 @@ fn read_uncommitted_does_not_allow_a_value_that_nobody_wrote() {
             let check = finish(&started(run), &scope(&format!("txn c1 {write} 1 7 r 1")), Goal::FirstFailure);
             failure(&check).map(|failure| failure.guarantee)
         };
-        assert_eq!([written, unwritten].map(violated), [None, Some("nothing made up")], "{workload}");
+        assert_eq!([written, unwritten].map(violated), [None, Some("no-fabricated-values")], "{workload}");
     }
 }
 

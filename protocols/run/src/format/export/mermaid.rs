@@ -43,7 +43,7 @@ pub fn export_mermaid(source: &ExportSource<'_>, part: &ExportSelection) -> Resu
                 "Note over {},{}: {}",
                 first.actor,
                 last.actor,
-                escape_mermaid_text(&trace.names().reformat_with_aliases(&mark.text))
+                escape_mermaid_text(&mark.text.to_string())
             );
             lines.push(DiagramLine { at: mark.at, same_time_sort_key: (mark.event, 1), text });
         }

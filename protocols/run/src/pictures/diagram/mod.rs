@@ -372,10 +372,10 @@ impl Source<'_> {
         self.trace.timeline.kinds.get(usize::from(message.kind)).copied().unwrap_or_default()
     }
 
-    /// Whether `kinds` has the ID of a message's kind, or an alias of it.
+    /// Whether `kinds` has the ID of a message's kind, or a former name of it.
     fn is_among(&self, message: &MessageArrow, kinds: &[String]) -> bool {
         let kind = self.kind_of(message);
-        kinds.iter().any(|word| self.trace.names().id_for_alias(NameKind::Message, word) == kind)
+        kinds.iter().any(|word| self.trace.names().current_id(NameKind::Message, word) == kind)
     }
 
     fn build(&self) -> MessageDiagram {

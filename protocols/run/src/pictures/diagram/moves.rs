@@ -84,7 +84,7 @@ pub(super) fn notes(source: &Source<'_>) -> Vec<(EventId, String)> {
         };
 
         let (kind, _) = sim::command::moves::split_timer(timer);
-        let title = names.title(NameKind::Timer, names.id_for_alias(NameKind::Timer, kind));
+        let title = names.title(NameKind::Timer, names.current_id(NameKind::Timer, kind));
         notes.extend(of_move.find(is_timer).map(|event| (event, format!("{title} timer"))));
     }
 

@@ -121,7 +121,7 @@ fn role_bars(source: &Source<'_>, lane: usize, actor: ActorId) -> Vec<Period> {
     let mut periods: Vec<Period> = Vec::new();
     for (index, band) in bands.iter().enumerate().take(last).skip(first) {
         let TimelineActorState::Role(role) = band.state else { continue };
-        let is_wanted = |word: &str| source.trace.names().id_for_alias(NameKind::Role, word) == role.label;
+        let is_wanted = |word: &str| source.trace.names().current_id(NameKind::Role, word) == role.label;
         let Some((label, _)) = source.spec.role_bars.iter().find(|(_, word)| is_wanted(word)) else {
             continue;
         };
@@ -156,7 +156,7 @@ pub(super) fn actors_stopped_by<'a>(
 fn bars(source: &Source<'_>, diagram: &MessageDiagram, bar: &BarSpec) -> Vec<Period> {
     let facts = &source.trace.facts;
     let is_called = |fact: &FactRecord<'_>, word: &str| {
-        source.trace.names().id_for_alias(NameKind::Fact, word) == fact.name
+        source.trace.names().current_id(NameKind::Fact, word) == fact.name
     };
     let first = facts.first_fact_index_from_event(source.window.start).saturating_sub(MAX_EARLIER_FACTS);
 

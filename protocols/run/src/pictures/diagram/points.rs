@@ -46,7 +46,7 @@ pub(super) fn annotations(source: &Source<'_>) -> Annotations {
     if !spec.facts.is_empty() || !spec.notes.is_empty() || spec.value.is_some() {
         let first = facts.first_fact_index_from_event(source.window.start);
         for fact in facts.range(first..facts.first_fact_index_from_event(source.window.end)) {
-            let is_called = |word: &str| names.id_for_alias(NameKind::Fact, word) == fact.name;
+            let is_called = |word: &str| names.current_id(NameKind::Fact, word) == fact.name;
             let template = spec.notes.iter().find(|template| is_called(&template.kind));
             let is_labelled = template.is_some() || spec.facts.iter().any(|word| is_called(word));
             let values = spec.values().filter_map(|value| match value {
@@ -100,7 +100,7 @@ pub(super) fn cut(
     diagram: &MessageDiagram,
 ) -> Vec<Option<EventId>> {
     let Some(word) = &source.spec.cut else { return Vec::new() };
-    let name = source.trace.names().id_for_alias(NameKind::Fact, word);
+    let name = source.trace.names().current_id(NameKind::Fact, word);
     let facts = &source.trace.facts;
     let range =
         facts.first_fact_index_from_event(events.start)..facts.first_fact_index_from_event(events.end);

@@ -85,7 +85,7 @@ impl Observer {
         let carried_over: SortedSet<MessageId> = in_flight.iter().map(|message| message.id).collect();
         let names = playback.trace().names();
         let fields = spec.values().filter_map(|value| match value {
-            ValueSpec::Field(field) => Some(names.id_for_alias(NameKind::Field, field).to_owned()),
+            ValueSpec::Field(field) => Some(names.current_id(NameKind::Field, field).to_owned()),
             ValueSpec::Fact { .. } => None,
         });
 
@@ -269,7 +269,7 @@ impl Observer {
         let facts = &source.trace.facts;
         for value in source.spec.values() {
             let ValueSpec::Fact { id, index } = value else { continue };
-            let name = source.trace.names().id_for_alias(NameKind::Fact, id);
+            let name = source.trace.names().current_id(NameKind::Fact, id);
             let in_window = facts.first_fact_index_from_event(source.window.start)
                 ..facts.first_fact_index_from_event(source.window.end);
             if let Some(fact) = facts.range(in_window).find(|fact| fact.name == name)

@@ -240,14 +240,9 @@ impl FigurePlan {
         let measures = lab.measures();
         let measure_index = measures
             .iter()
-            .position(|known| known.id == lab.names().id_for_alias(sim::names::NameKind::Measure, measure_id))
+            .position(|known| known.id == lab.names().current_id(sim::names::NameKind::Measure, measure_id))
             .ok_or_else(|| {
-                let ids: Vec<&str> = measures
-                    .iter()
-                    .map(|measure_index| {
-                        lab.names().alias_or_id(sim::names::NameKind::Measure, measure_index.id)
-                    })
-                    .collect();
+                let ids: Vec<&str> = measures.iter().map(|measure_index| measure_index.id).collect();
                 FigurePlanError::Measure(measure_id.chars().take(40).collect(), ids.join(", "))
             })?;
         let runs = seed_count.saturating_mul(kind.points_per_scenario());
@@ -714,7 +709,7 @@ mod tests {
     fn incremental_and_out_of_order_results_agree() {
         let mut run = raft();
         run.chaos = sim::command::chaos::ChaosLevel::Low;
-        let plan = FigurePlan::for_distribution_over_seeds(&run, "answered", 9).unwrap();
+        let plan = FigurePlan::for_distribution_over_seeds(&run, "throughput", 9).unwrap();
         let mut slices = FigureComputation::new(plan.clone());
         let mut count = 0;
         while !slices.advance_and_check_done(70) {
@@ -726,7 +721,7 @@ mod tests {
         let spread = curves[0].spread.as_ref().unwrap();
         assert_eq!(spread.run_count(), 9);
         let alone = crate::search::sweep::execute_with_seed(&run, 0).measures;
-        let at = run.lab().measures().iter().position(|measure| measure.id == "answered").unwrap();
+        let at = run.lab().measures().iter().position(|measure| measure.id == "throughput").unwrap();
         assert!(spread.values().contains(&alone[at]), "the first seed is among them");
     }
 
@@ -735,7 +730,8 @@ mod tests {
         let values: Vec<String> = ["100ms", "300ms", "900ms"].map(str::to_owned).to_vec();
         let summaries = [Statistic::Percentile(5_000), Statistic::Mean];
         let plan =
-            FigurePlan::for_parameter_sweep(&raft(), "answered", "think", &values, &summaries, 3).unwrap();
+            FigurePlan::for_parameter_sweep(&raft(), "throughput", "think_time", &values, &summaries, 3)
+                .unwrap();
         assert_eq!(plan.task_count(), 9, "both curves are of the same runs");
         let curves = backwards(&plan).curves();
         assert_eq!((curves[0].name.as_str(), curves[1].name.as_str()), ("median", "mean"));
@@ -750,13 +746,13 @@ mod tests {
         let told = |wrong: FigurePlanError| wrong.to_string();
         let no = FigurePlan::for_distribution_over_seeds(&raft(), "joy", 5).err().map(told).unwrap();
         assert!(no.contains("“joy”") && no.contains("leaderless"), "{no}");
-        assert!(FigurePlan::for_distribution_over_seeds(&raft(), "answered", 0).is_err());
+        assert!(FigurePlan::for_distribution_over_seeds(&raft(), "throughput", 0).is_err());
         assert!(
-            FigurePlan::for_distribution_over_seeds(&raft(), "answered", MAX_RUNS_PER_FIGURE + 1).is_err()
+            FigurePlan::for_distribution_over_seeds(&raft(), "throughput", MAX_RUNS_PER_FIGURE + 1).is_err()
         );
         let along = |parameter: &str, values: &[&str]| {
             let values: Vec<String> = values.iter().map(|value| (*value).to_owned()).collect();
-            FigurePlan::for_parameter_sweep(&raft(), "answered", parameter, &values, &[Statistic::Mean], 2)
+            FigurePlan::for_parameter_sweep(&raft(), "throughput", parameter, &values, &[Statistic::Mean], 2)
         };
         assert!(along("nodes", &["3"]).is_err() && along("nodes", &["3"; MAX_SWEPT_VALUES + 1]).is_err());
         let no = along("nodes", &["3", "99"]).err().map(told).unwrap();
@@ -810,7 +806,10 @@ mod tests {
         assert_eq!(of(&["index", "lease"]), (vec![0.0, 1.0], ""));
         assert_eq!(suggested_sweep_values(&raft(), "reads"), ["index", "lease"]);
         assert_eq!(suggested_sweep_values(&raft(), "nodes"), ["1", "2", "3", "4", "5", "6", "7", "8", "9"]);
-        assert_eq!(suggested_sweep_values(&raft(), "think"), ["75ms", "150ms", "300ms", "600ms", "1.2s"]);
+        assert_eq!(
+            suggested_sweep_values(&raft(), "think_time"),
+            ["75ms", "150ms", "300ms", "600ms", "1.2s"]
+        );
         assert!(suggested_sweep_values(&raft(), "mood").is_empty());
     }
 }

@@ -62,14 +62,8 @@ pub fn provenance_notes(lab: &dyn Lab, figure: &Figure) -> Vec<String> {
         ];
     }
     let note = |(provenance, names): &(Option<CurveDataSource>, Vec<&str>)| {
-        let scope = if groups.len() > 1 {
-            format!(
-                " for “{}”",
-                names.iter().map(|name| lab.names().current_wording(name)).collect::<Vec<_>>().join("”, “")
-            )
-        } else {
-            String::new()
-        };
+        let scope =
+            if groups.len() > 1 { format!(" for “{}”", names.join("”, “")) } else { String::new() };
         format!(
             "The reference values{scope} are {provenance}: {explanation}.",
             provenance = provenance_label(*provenance),

@@ -109,8 +109,8 @@ impl Plot {
     }
 
     /// Converts a plot that a lab defines.
-    fn from_lab_plot(names: DisplayNames, plot: &figure::Plot) -> Self {
-        let titles: Vec<_> = plot.lines.iter().map(|line| names.current_wording(line.name)).collect();
+    fn from_lab_plot(plot: &figure::Plot) -> Self {
+        let titles: Vec<_> = plot.lines.iter().map(|line| line.name).collect();
         let lines: Vec<(&str, PlottedQuantity)> =
             titles.iter().zip(plot.lines).map(|(title, line)| (&**title, line.quantity)).collect();
         Self::new(plot.id, plot.title, plot.unit, plot.doc, &lines)
@@ -150,8 +150,7 @@ impl Plot {
 /// Returns the lab's own plots, followed by the common plots that it does not override.
 pub fn default_plots(lab: &dyn Lab) -> Vec<Plot> {
     let percentile = |of| PlottedQuantity::Latency(of);
-    let mut plots: Vec<Plot> =
-        lab.plots().iter().map(|plot| Plot::from_lab_plot(lab.names(), plot)).collect();
+    let mut plots: Vec<Plot> = lab.plots().iter().map(Plot::from_lab_plot).collect();
     let common = [
         Plot::new(
             "operations",

@@ -224,7 +224,7 @@ fn move_entries(check: &Check, route: Route, replayed: &Playback) -> Vec<MoveEnt
     let played = &played[played.len().saturating_sub(commands.len())..];
 
     let entries = commands.iter().zip(played).map(|(command, played)| MoveEntry {
-        command: replayed.lab().names().format_with_aliases(command),
+        command: command.to_string(),
         sentence: played.sentence.clone(),
     });
     entries.collect()
@@ -269,7 +269,7 @@ fn result_entry(result: &RequestResult) -> ResultEntry {
 /// The moves at the check's start whose outlook is known.
 fn first_moves(check: &Check) -> Vec<FirstMoveEntry> {
     let entry = |(command, outlook): &(Command, Outlook)| FirstMoveEntry {
-        command: check.start().lab().names().format_with_aliases(command),
+        command: command.to_string(),
         sentence: check.start().move_for(command.clone()).sentence,
         outlook: outlook.to_string(),
         fails_in: match *outlook {

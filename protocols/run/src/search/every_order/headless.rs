@@ -76,8 +76,7 @@ fn ensure_commands_took_effect(start: &Playback) -> Result<(), Refusal> {
 
     Err(Refusal::new(format!(
         "The command “{}” had no effect: {}. Correct it or remove it, so that the check starts from the position that you mean.",
-        start.lab().names().reformat_with_aliases(&mark.text),
-        mark.why
+        mark.text, mark.why
     )))
 }
 

@@ -87,7 +87,7 @@ impl Check {
         let start = between_moves(playback, coarsest_granularity(&scope))?;
         let lab = start.lab();
         for request in &mut scope.requests {
-            lab.names().resolve_aliases(request);
+            lab.names().update_names(request);
             check_request(&start, request)?;
         }
 

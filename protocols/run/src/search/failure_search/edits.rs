@@ -178,7 +178,7 @@ impl CommandGroup {
             }
             Command::Restart(_) => "crash",
             Command::Resume(_) => "pause",
-            Command::Reconnect(_) => "cut",
+            Command::Reconnect(_) => "partition",
             Command::Release(_) => "hold",
             other => other.keyword(),
         };
@@ -390,7 +390,7 @@ pub(super) fn reset_or_decrement_parameter(
         // A program is written for one workload. Under another, even a correct program fails.
         (_, ParameterValue::Choice(_)) if run.lab().code(&run.parameters).is_some() => return None,
         // These describe an external program: which services it uses, and how long it may take to recover.
-        _ if run.has_external_program() && matches!(spec.id, "services" | "settle") => return None,
+        _ if run.has_external_program() && matches!(spec.id, "services" | "convergence_time") => return None,
         // With fewer nodes, the groups would have other members.
         _ if spec.id == NODE_COUNT_PARAMETER && !super::roles::groups(run).is_empty() => return None,
         (0, _) if run.parameters.code().is_some() && !is_safe_to_reset(spec, value) => return None,
@@ -496,11 +496,11 @@ mod tests {
             let mut command = command::parse_command(text).unwrap();
             renumber_nodes(&mut command, 3).then(|| command.to_string())
         };
-        for gone in ["crash n3", "cut n7 n3 | n5", "drop next 1 n5→n3 append"] {
+        for gone in ["crash n3", "partition n7 n3 | n5", "drop next 1 n5→n3 append-entries"] {
             assert_eq!(renamed(gone), None, "{gone}");
         }
         for (old, new) in [
-            ("cut n7 n2 | n4", "cut n6 n2 | n3"),
+            ("partition n7 n2 | n4", "partition n6 n2 | n3"),
             ("put c5 list=nuts5 to n30", "put c5 list=nuts5 to n29"),
             ("drop next 1 n5→c3 n4th", "drop next 1 n4→c3 n4th"),
             ("put c1 n3=n4 @n5", "put c1 n3=n4 @n4"),

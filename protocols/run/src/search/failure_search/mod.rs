@@ -100,13 +100,11 @@ impl SearchGoal {
     /// If there is no such name. The error lists the valid ones.
     pub fn parse(run: &Run, name: &str) -> Result<Self, UnknownGoalError> {
         let lab = run.lab();
-        let plain = |text: &str| text.replace([' ', '_'], "-").to_lowercase();
         if name == "any" {
             return Ok(SearchGoal::AnyViolation);
         }
-        let names = lab.names();
-        let shown = |id| plain(names.alias_or_id(NameKind::Guarantee, id));
-        let is_named = |id| plain(id) == plain(name) || shown(id) == plain(name);
+        let current = lab.names().current_id(NameKind::Guarantee, name);
+        let is_named = |id| sim::names::is_same_name(id, current);
         let claims = lab.claims(&run.parameters);
         if let Some(claim) = claims.iter().find(|claim| is_named(claim.guarantee)) {
             return Ok(SearchGoal::Guarantee(claim.guarantee));
@@ -117,9 +115,9 @@ impl SearchGoal {
         if let Some(at) = found {
             return Ok(SearchGoal::Invariant(at));
         }
-        let mut known: Vec<String> = claims.iter().map(|claim| shown(claim.guarantee)).collect();
+        let mut known: Vec<String> = claims.iter().map(|claim| claim.guarantee.to_owned()).collect();
         for at in (0..lab.invariants().len()).filter(always) {
-            let name = shown(lab.invariants()[at].name);
+            let name = lab.invariants()[at].name.to_owned();
             if !known.contains(&name) {
                 known.push(name);
             }

@@ -72,7 +72,7 @@ pub(super) fn allowed(classes: &[FaultClass]) -> Vec<(Move, u64)> {
         (Move::DuplicateTraffic, Duplication, 1),
         (Move::DelayLink, Delay, 1),
     ];
-    let own_commands = classes.iter().filter(|class| matches!(class, Verb(_))).count() as u64;
+    let own_commands = classes.iter().filter(|class| matches!(class, Verb { .. })).count() as u64;
     let moves = moves
         .into_iter()
         .filter(|(_, class, _)| classes.contains(class))
@@ -168,7 +168,7 @@ impl Aim<'_> {
                 }))
             }
             (Move::Random, _) => {
-                let is_own = |class: &&FaultClass| matches!(class, FaultClass::Verb(_));
+                let is_own = |class: &&FaultClass| matches!(class, FaultClass::Verb { .. });
                 let classes = Vec::from_iter(
                     self.classes.iter().chain(self.classes.iter().filter(is_own).flat_map(|it| [it; 3])),
                 );

@@ -17,7 +17,7 @@ const THINK_TIME_PERCENTAGES: [u64; 7] = [10, 10, 30, 30, 30, 100, 500];
 /// A think time with which a client sends nothing during a drill unless it is prompted.
 const SILENT_THINK_TIME: Span = Span::secs(600);
 pub(super) const WORKLOAD_SETTINGS: [&str; 6] =
-    ["clients", "think", "keys", "request_mix", "give_up", "timeout"];
+    ["clients", "think_time", "keys", "request_mix", "client_deadline", "timeout"];
 
 /// Which of a run's settings a search may change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -60,7 +60,7 @@ impl Variation {
         let mut run = Self { nodes: self.nodes.clone(), ..Self::none() }.draw(base, rng);
         let mix = if rng.one_in(3) { 0 } else { 1 + rng.random_below(999) as i64 };
         for (id, value) in [
-            ("think", ParameterValue::Span(SILENT_THINK_TIME)),
+            ("think_time", ParameterValue::Span(SILENT_THINK_TIME)),
             (
                 "timeout",
                 ParameterValue::Span(base.parameters.get_span("timeout") * rng.pick(&[1, 10, 10, 10])),
@@ -103,7 +103,7 @@ impl Variation {
         }
         for id in WORKLOAD_SETTINGS.into_iter().filter(|id| !self.fixed.iter().any(|fixed| fixed == id)) {
             let value = match (id, run.parameters.get(id)) {
-                ("think", Some(ParameterValue::Span(think))) => ParameterValue::Span(Span::millis(
+                ("think_time", Some(ParameterValue::Span(think))) => ParameterValue::Span(Span::millis(
                     (think.0 / 1_000_000 * rng.pick(&THINK_TIME_PERCENTAGES) / 100).max(1),
                 )),
                 ("clients", _) if run.commands.is_empty() && rng.one_in(2) => {
@@ -112,8 +112,9 @@ impl Variation {
                 }
                 // A patient client hears the outcome of a request that took several recoveries to finish. Where a lab has both
                 // settings, `timeout` is only the time until a retry.
-                ("give_up" | "timeout", Some(ParameterValue::Span(patience)))
-                    if (id == "give_up" || run.parameters.get("give_up").is_none()) && rng.one_in(2) =>
+                ("client_deadline" | "timeout", Some(ParameterValue::Span(patience)))
+                    if (id == "client_deadline" || run.parameters.get("client_deadline").is_none())
+                        && rng.one_in(2) =>
                 {
                     ParameterValue::Span(patience * rng.pick(&[2, 5]))
                 }
@@ -192,7 +193,7 @@ pub(super) fn is_heavier_load(base: &Parameters, parameters: &Parameters) -> boo
     let per_node = |it: &Parameters| {
         it.get_integer("clients").unsigned_abs().div_ceil(it.get_integer("nodes").max(1).unsigned_abs())
     };
-    parameters.get_span("think") < base.get_span("think")
+    parameters.get_span("think_time") < base.get_span("think_time")
         || per_node(parameters) > per_node(base)
         || ["keys", "request_mix"].iter().any(|id| parameters.get(id) != base.get(id))
 }
@@ -209,7 +210,7 @@ pub fn is_excused_by_load(base: &Parameters, run: &Run, violation: &FoundViolati
 pub(super) fn recovery_time(run: &Run) -> Span {
     const USUAL: Span = Span::secs(2);
     const MARGIN: Span = Span::secs(1);
-    match run.parameters.get("settle") {
+    match run.parameters.get("convergence_time") {
         Some(ParameterValue::Span(settle)) => settle + MARGIN,
         _ => USUAL + MARGIN,
     }

@@ -347,7 +347,7 @@ impl SmallCases {
             let (lab, requests) = (case.run.lab(), case.run.commands.iter().filter(|_| !case.is_base));
             Some(CoveredCase {
                 nodes: lab.population(&case.run.parameters).nodes,
-                requests: requests.map(|timed| lab.names().format_with_aliases(&timed.command)).collect(),
+                requests: requests.map(|timed| timed.command.to_string()).collect(),
                 max_faults,
                 runs: levels.iter().map(|level| level.total).sum(),
             })

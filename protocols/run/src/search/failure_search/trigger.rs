@@ -4,6 +4,7 @@ use crate::report::RunExecution;
 use sim::collections::ordered::SortedMap;
 use sim::environment::random::mix_u64;
 use sim::ids::ActorId;
+use sim::names::{DisplayNames, NameKind};
 use sim::time::{Span, Time};
 use sim::trace::timeline_data::TimelineActorState;
 
@@ -29,7 +30,7 @@ pub(super) struct FaultTrigger {
 
 /// A kind of node or client action after which the adversary may inject a fault. A specific action, such as "becomes a leader",
 /// is identified by hashing its kind with the name of the role, message type or logged event.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum TriggeringActivityKind {
     ChangesRole,
     RecordsTraceFact,
@@ -37,6 +38,19 @@ enum TriggeringActivityKind {
     RepliesToClient,
     SendsRequest,
     StartsDiskSync,
+}
+
+impl TriggeringActivityKind {
+    /// The number that identifies this activity for one role, fact or message. It seeds the adversary's choices, so it must not
+    /// change when that name does.
+    fn stream(self, name: &str, names: DisplayNames) -> u64 {
+        let kind = match self {
+            Self::ChangesRole => NameKind::Role,
+            Self::RecordsTraceFact => NameKind::Fact,
+            _ => NameKind::Message,
+        };
+        mix_u64(self as u64, sim::trace::digest::hash_of(names.original_id(kind, name)))
+    }
 }
 
 /// Watches a run one event at a time, and reports the activities that may trigger a fault.
@@ -49,6 +63,8 @@ pub(super) struct TriggerWatcher {
     last_trigger_times: SortedMap<(ActorId, u64), Time>,
     /// The number of disk writes that each node had not yet synced after its previous event.
     unsynced_write_counts: SortedMap<ActorId, u32>,
+    /// A cache of [`TriggeringActivityKind::stream`].
+    streams: SortedMap<(TriggeringActivityKind, &'static str), u64>,
 }
 
 impl TriggerWatcher {
@@ -62,6 +78,7 @@ impl TriggerWatcher {
             processed_trace_fact_count: trace.facts.partition_point(|fact| recent(fact.at)),
             last_trigger_times: SortedMap::new(),
             unsynced_write_counts: SortedMap::new(),
+            streams: SortedMap::new(),
         };
         watcher.poll_triggers(execution);
         watcher
@@ -77,8 +94,9 @@ impl TriggerWatcher {
             let unsynced = execution.simulation().unsynced_writes(node);
             unsynced.saturating_sub(self.unsynced_write_counts.insert(node, unsynced).unwrap_or(0))
         });
-        let mut add = |activity: TriggeringActivityKind, name: &str, actor: ActorId, sent_message| {
-            let kind = mix_u64(activity as u64, sim::trace::digest::hash_of(name));
+        let mut add = |activity: TriggeringActivityKind, name: &'static str, actor: ActorId, sent_message| {
+            let kind =
+                *self.streams.entry((activity, name)).or_insert_with(|| activity.stream(name, trace.names()));
             let previous = self.last_trigger_times.insert((actor, kind), now);
             let is_routine = previous.is_some_and(|previous| now < previous + RECENT_REPEAT_WINDOW);
             triggers.push(FaultTrigger {

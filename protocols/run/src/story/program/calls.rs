@@ -22,7 +22,7 @@ const STATE_COST: u64 = 4;
 const MAX_CHECKPOINTS: u64 = 100;
 const MIN_CHECKPOINT_INTERVAL: u64 = 8;
 /// The name of the fact that records a line of a program's log.
-pub(super) const LOG_FACT: &str = "says";
+pub(super) const LOG_FACT: &str = "logs";
 
 pub(super) struct Message {
     pub id: MessageId,

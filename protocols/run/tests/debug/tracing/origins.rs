@@ -204,7 +204,8 @@ fn a_wrong_response_of_raft_leads_to_the_line_that_commits_too_much() {
     let text = std::fs::read_to_string(file).unwrap();
     let program = text.split("```program\n").nth(1).unwrap().split("```").next().unwrap();
     let settings = ["services=off", "latency_min=20ms", "latency_max=20ms"];
-    let faults = ["10ms fire n1 own", "150ms partition n1 | n2 n3", "200ms fire n2 own", "500ms reconnect"];
+    let faults =
+        ["10ms fire n1 timer", "150ms partition n1 | n2 n3", "200ms fire n2 timer", "500ms reconnect"];
     let lost_write = (["150ms write c1 0 7", "300ms write c2 1 8"], 0);
     let stale_read = (["300ms write c2 0 7", "450ms read c1 0"], 1);
     for (requests, wrong) in [lost_write, stale_read] {

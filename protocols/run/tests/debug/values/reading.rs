@@ -105,7 +105,7 @@ fn a_rhai_node_shows_its_state_unsynced_writes_and_whole_output() {
 fn long_output_and_lost_messages_are_whole() {
     let playback = play(run_of_program(ALIASES, 200, &["50ms partition n1 | n2 n3"]));
     let trace = playback.trace();
-    let logged = trace.facts.iter().find(|fact| fact.name == "says").unwrap();
+    let logged = trace.facts.iter().find(|fact| fact.name == "logs").unwrap();
     let output = output_of(&playback, logged.event);
     assert_eq!(Vec::from_iter(output.iter().map(|it| &it.text)), [&format!("{}\nend", "x".repeat(400))]);
     assert!(ALIASES.lines().nth(output[0].line as usize - 1).unwrap().contains("print("));

@@ -51,7 +51,7 @@ fn cones_match_the_naive_implementation() {
     assert_cones(&troubled(), "troubled");
     for lab in catalog::LABS {
         let about = lab.about();
-        let commands = ["300ms crash n1", "400ms cut n2 | n3", "500ms restart n1", "600ms heal"];
+        let commands = ["300ms crash n1", "400ms partition n2 | n3", "500ms restart n1", "600ms heal"];
         assert_cones(&played(about.id, 7, 1_000, &commands), about.id);
     }
 }
@@ -113,7 +113,7 @@ fn messages_are_classified_by_their_send_and_delivery() {
 #[test]
 fn an_isolated_node_is_concurrent_with_the_rest() {
     // n3 is isolated, so the causal future of its events contains only its own events.
-    let playback = played("raft", 3, 2_000, &["500ms cut n3 | n1 n2 n4 n5"]);
+    let playback = played("raft", 3, 2_000, &["500ms partition n3 | n1 n2 n4 n5"]);
     let trace = playback.trace();
     let n3 = sim::ActorId::node(3);
     let late = |at: u64, record: &sim::trace::EventRecord| (record.at > sim::Time::millis(at)).then_some(());

@@ -17,9 +17,9 @@ fn at(playback: &mut Playback, millis: u64) {
 #[test]
 fn a_redraw_changes_the_future_and_nothing_before() {
     let plain = played("raft", 5, 3_000, &[]);
-    let other = played("raft", 5, 3_000, &["1s redraw 1"]);
-    let again = played("raft", 5, 3_000, &["1s redraw 1"]);
-    let third = played("raft", 5, 3_000, &["1s redraw 2"]);
+    let other = played("raft", 5, 3_000, &["1s reseed 1"]);
+    let again = played("raft", 5, 3_000, &["1s reseed 1"]);
+    let third = played("raft", 5, 3_000, &["1s reseed 2"]);
     assert_eq!(other.trace_digest(), again.trace_digest());
     let before = |playback: &Playback| {
         let trace = playback.trace();

@@ -38,17 +38,17 @@ fn has(steps: &[run::explain::explanation::ExplanationStep], event: EventId) -> 
 
 #[test]
 fn a_loss_is_explained_by_the_fault_that_caused_it() {
-    let playback = raft(&["load=off"], &["1s cut @leader", "1.2s pause n1 for 10ms"], 3_000);
+    let playback = raft(&["load=off"], &["1s partition @leader", "1.2s pause n1 for 10ms"], 3_000);
     let leads = |fact: &sim::trace::FactRecord<'_>| fact.name == "leader" && fact.at > Time::millis(1_000);
     let elected = playback.trace().facts.iter().find(leads).expect("another leader").event;
     let steps = playback.explain_event(elected);
-    assert!(has(&steps, mark(&playback, "cut")), "{steps:#?}");
+    assert!(has(&steps, mark(&playback, "partition")), "{steps:#?}");
     assert!(!has(&steps, mark(&playback, "pause")), "{steps:#?}");
 }
 
 #[test]
 fn a_periodic_timer_is_not_explained_by_lost_messages() {
-    let playback = raft(&["load=off"], &["1s cut @leader"], 1_500);
+    let playback = raft(&["load=off"], &["1s partition @leader"], 1_500);
     let old = playback.trace().facts.iter().find(|fact| fact.name == "leader").unwrap().actor;
     let beat = |record: &sim::trace::EventRecord| {
         let set = playback.trace().event(record.trigger);
@@ -64,7 +64,7 @@ fn a_periodic_timer_is_not_explained_by_lost_messages() {
         matches!(playback.trace().event(step.event).unwrap().kind, EventKind::Lost(_))
     };
     assert!(!steps.iter().any(is_loss), "{steps:#?}");
-    assert!(!has(&steps, mark(&playback, "cut")), "{steps:#?}");
+    assert!(!has(&steps, mark(&playback, "partition")), "{steps:#?}");
 }
 
 #[test]
@@ -91,11 +91,11 @@ fn forced_timers_and_restarts_are_explained_by_their_command() {
 fn unrelated_commands_do_not_crowd_out_the_cause() {
     let pauses: Vec<String> = (0..12).map(|at| format!("{}ms pause n1 for 1ms", 700 + 10 * at)).collect();
     let mut done: Vec<&str> = pauses.iter().map(String::as_str).collect();
-    done.extend(["1s cut @leader", "3s put c1 list=tea", "4.5s get c2 list to n5"]);
+    done.extend(["1s partition @leader", "3s put c1 list=tea", "4.5s get c2 list to n5"]);
     done.insert(0, "600ms put c1 list=rice");
-    let set = ["load=off", "check_quorum=off", "read_without_asking=on"];
+    let set = ["load=off", "check_quorum=off", "unconfirmed_reads=on"];
     let mut playback = raft(&set, &done, 5_000);
     while playback.advance_seek_and_checks(100_000) != run::PlaybackProgress::Done {}
     let evidence = playback.counterexample().expect("it is broken");
-    assert!(has(&evidence.moments, mark(&playback, "cut")), "{:#?}", evidence.moments);
+    assert!(has(&evidence.moments, mark(&playback, "partition")), "{:#?}", evidence.moments);
 }

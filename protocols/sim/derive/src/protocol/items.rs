@@ -309,7 +309,7 @@ impl<'a> ProtocolItemGenerator<'a> {
         );
     }
 
-    /// Generates the `Protocol` methods that define how Byzantine nodes alter or withhold messages, such as `bend` and
+    /// Generates the `Protocol` methods that define how Byzantine nodes alter or withhold messages, such as `tamper` and
     /// `withholds`. Each is generated only if the `#[protocol(..)]` option of the same name is set.
     fn add_byzantine_methods(&mut self) {
         for name in ["lies_drawn", "lies_beyond"] {

@@ -156,7 +156,7 @@ mod tests {
             "Client c1 waits",
             "n1, n2 and n5 are up",
             "n1 to n3 are up",
-            "cut n1 n2 | n3",
+            "partition n1 n2 | n3",
             "drop next 3 n1→n2",
             "n1@3 wins",
             "Type “crash n1 keep 0” or `restart n2`",

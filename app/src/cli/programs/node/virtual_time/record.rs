@@ -26,9 +26,9 @@ pub(super) fn judge(test: &Test, execution: &RunExecution, document: &JsonReport
     let (mut requests, final_reads) = (BTreeMap::new(), maelstrom::final_reads_start(settings));
     for fact in trace.facts.iter() {
         let (at, actor) = (fact.at, fact.actor);
-        if let Some(Fact::Says { text, .. }) = fact.downcast() {
+        if let Some(Fact::Logs { text, .. }) = fact.downcast() {
             record.log(at.0, index(actor), text);
-        } else if let Some(Fact::Asked { node, question, .. }) = fact.downcast() {
+        } else if let Some(Fact::RequestSent { node, question, .. }) = fact.downcast() {
             let is_final = Some(at) >= final_reads && question.is_read_only();
             record.invoke(at.0, (index(actor), index(*node)), question, is_final);
             requests.insert(actor, question);
@@ -105,7 +105,7 @@ pub(super) fn print_logs(args: &NodeArgs, test: &Test, trace: &Trace, out: &mut 
     };
     let mut lines = Vec::new();
     for (at, node, fact) in trace.facts_of_type::<Fact>().take_while(|_| args.log_stderr) {
-        if let Fact::Says { text, .. } = fact
+        if let Fact::Logs { text, .. } = fact
             && node.is_node()
         {
             lines.push((at, format!("{node}  {text}")));

@@ -19,7 +19,7 @@ fn output(program: &str) -> Result<Vec<String>, String> {
     if let Some(error) = facts.iter().find(|fact| fact.name == "fails") {
         return Err(error.sentence.to_string());
     }
-    let logged = facts.iter().filter(|fact| fact.name == "says" && fact.actor == sim::ActorId::node(1));
+    let logged = facts.iter().filter(|fact| fact.name == "logs" && fact.actor == sim::ActorId::node(1));
     Ok(logged.map(|fact| fact.sentence.split(['“', '”']).nth(1).unwrap().to_owned()).collect())
 }
 

@@ -64,7 +64,7 @@ impl WholeOutput {
         let facts = playback.trace().facts.iter_for_event(event);
         let mut texts: Vec<_> = debug::output_of(playback, event).into_iter().map(|it| it.text).collect();
         texts.extend(facts.clone().filter(|fact| fact.name == "fails").map(|fact| fact.sentence.to_string()));
-        let listed: Vec<_> = facts.filter(|fact| matches!(fact.name, "says" | "fails")).collect();
+        let listed: Vec<_> = facts.filter(|fact| matches!(fact.name, "logs" | "fails")).collect();
         let is_listed_whole = |(text, fact): (&String, &FactRecord<'_>)| {
             text.chars().count() + ROW_OVERHEAD_CHARS <= width
                 && !text.contains('\n')
@@ -137,7 +137,7 @@ impl OutputList {
         }
         let end = facts.len().min(self.scanned_trace_fact_count + MAX_TRACE_FACTS_PER_FRAME);
         let is_entry = |fact_index: &usize| {
-            facts.get(*fact_index).is_some_and(|fact| matches!(fact.name, "says" | "fails"))
+            facts.get(*fact_index).is_some_and(|fact| matches!(fact.name, "logs" | "fails"))
         };
         self.entry_indices_in_trace.extend((self.scanned_trace_fact_count..end).filter(is_entry));
         self.scanned_trace_fact_count = end;
@@ -276,7 +276,7 @@ mod tests {
         run.parameters.set_code(Some(ProgramSource::new(program)));
         let mut playback = Playback::new(run);
         playback.jump_to(RunPosition::end_of(Time::millis(8_000)));
-        let logged = playback.trace().facts.iter().filter(|fact| fact.name == "says").count();
+        let logged = playback.trace().facts.iter().filter(|fact| fact.name == "logs").count();
         let mut log = OutputList::default();
         assert!(!log.index_next_batch(&playback));
         assert_eq!(log.scanned_trace_fact_count, MAX_TRACE_FACTS_PER_FRAME);

@@ -77,7 +77,7 @@ impl Console {
         investigation: &Investigation,
         actions: &mut Vec<ProblemAction>,
     ) {
-        show_experiment_notice(ui, attempt, investigation, actions);
+        show_experiment_notice(ui, investigation, actions);
         if tab == ConsoleTab::Charts {
             self.labels.begin_frame(ui.ctx());
             return investigation.observations().charts().iter().for_each(|chart| self.show_chart(ui, chart));
@@ -227,16 +227,8 @@ impl Console {
     }
 }
 
-fn show_experiment_notice(
-    ui: &mut Ui,
-    attempt: &Attempt,
-    investigation: &Investigation,
-    actions: &mut Vec<ProblemAction>,
-) {
-    let names = attempt.design.lab().names();
-    let describe = |timed: &sim::TimedCommand| {
-        format!("“{}” at {}", names.format_with_aliases(&timed.command), timed.at.at)
-    };
+fn show_experiment_notice(ui: &mut Ui, investigation: &Investigation, actions: &mut Vec<ProblemAction>) {
+    let describe = |timed: &sim::TimedCommand| format!("“{}” at {}", timed.command, timed.at.at);
     if investigation.experiment_commands().is_empty() {
         return;
     }

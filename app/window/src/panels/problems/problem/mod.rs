@@ -291,15 +291,15 @@ fn with_setting_titles(lab: &dyn Lab, text: &str) -> String {
     let names = lab.names();
     let titled = |word: &str| {
         let name = word.trim_end_matches([',', '.', ';', ':']);
-        let (alias, value) = name.split_once('=').unwrap_or((name, ""));
-        let id = names.id_for_alias(NameKind::Setting, alias);
+        let (written, value) = name.split_once('=').unwrap_or((name, ""));
+        let id = names.current_id(NameKind::Setting, written);
         // A plain word, such as "nodes", is not meant as a setting's name.
         if !name.contains(['_', '=']) || lab.parameters().iter().all(|other| other.id != id) {
             return word.to_owned();
         }
         let title = match value {
             "" => names.title(NameKind::Setting, id).into_owned(),
-            _ => names.setting_heading(id, names.choice_id_for_alias(id, value)),
+            _ => names.setting_heading(id, names.current_choice(id, value)),
         };
         format!("“{title}”{}", &word[name.len()..])
     };
@@ -314,8 +314,7 @@ fn help_text(lab: &dyn Lab, setting: &Parameter) -> String {
     let text = text.replace(". “", ".\n“").replace(". With “", ".\nWith “");
     choices.iter().fold(text, |text, choice| {
         let title = format!("“{}”", lab.names().choice_title(setting.id, choice));
-        let alias = lab.names().choice_alias_or_id(setting.id, choice);
-        text.replace(&format!("“{alias}”"), &title)
+        text.replace(&format!("“{choice}”"), &title)
     })
 }
 

@@ -118,7 +118,7 @@ pub(super) fn corrections_panel(settings: &Settings, past: &TraceSoFar<'_>) -> P
         let end = |duration: u64| Time(at.0.saturating_add(duration)).min(past.now());
         match how {
             ClockCorrection::Slewed => {
-                let duration = size as f64 * 1e9 / settings.slew.max(1) as f64;
+                let duration = size as f64 * 1e9 / settings.slew_rate.max(1) as f64;
                 lane.add_bar(at, end(duration as u64), item("slews by", SeriesColour(0)));
             }
             ClockCorrection::FrozenUntilCaughtUp => {
@@ -149,7 +149,7 @@ pub(super) fn commit_wait_panel(past: &TraceSoFar<'_>, posts: &[TimedPost<'_>]) 
         believed.points.push((post.stamps.commit, item("timestamp", colour)));
 
         let mut actual = heading(format!("“{}”\nwhat happens", post.text));
-        let is_release = |fact: &Fact| matches!(fact, Fact::Released { id, .. } if *id == post.id);
+        let is_release = |fact: &Fact| matches!(fact, Fact::Published { id, .. } if *id == post.id);
         let released = past.facts::<Fact>((*at, past.now())).find(|(.., fact)| is_release(fact));
         let end = released.map_or(past.now(), |(time, ..)| time);
         actual.add_bar(*at, end, item(&format!("wait: {}", format_rounded(end.since(*at).0)), Plain));

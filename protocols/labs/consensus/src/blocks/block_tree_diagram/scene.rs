@@ -90,12 +90,12 @@ fn first_height_of_interest(past: &TraceSoFar<'_>, start: Time, top: u64) -> u64
     let mut is_hiding = false;
     for (.., fact) in past.facts::<Fact>((start, past.now())) {
         match *fact {
-            Fact::Finds { height } => first_mined = first_mined.min(height),
+            Fact::Mines { height } => first_mined = first_mined.min(height),
             Fact::Hides { height } if !is_hiding => {
                 first_secret = Some(height);
                 is_hiding = true;
             }
-            Fact::Shows { .. } | Fact::GivesUp { .. } => is_hiding = false,
+            Fact::Publishes { .. } | Fact::GivesUp { .. } => is_hiding = false,
             _ => {}
         }
     }

@@ -4,9 +4,9 @@ use sim::Time;
 use sim::lab::cases::Harm;
 
 const THREE_NODES: &str = "nodes=3 clients=2 load=off latency_min=10ms latency_max=10ms sync_min=2ms sync_max=2ms \
-                           patience=20ms heartbeat=60s timeout=60s give_up=600s";
-const FIVE_NODES: &str = "nodes=5 load=off latency_min=10ms latency_max=10ms sync_min=2ms sync_max=2ms patience=20ms \
-                          heartbeat=60s timeout=60s give_up=600s";
+                           backoff=20ms heartbeat=60s timeout=60s client_deadline=600s";
+const FIVE_NODES: &str = "nodes=5 load=off latency_min=10ms latency_max=10ms sync_min=2ms sync_max=2ms backoff=20ms \
+                          heartbeat=60s timeout=60s client_deadline=600s";
 
 const fn two_values_chosen(
     mistake: &'static str,
@@ -14,15 +14,7 @@ const fn two_values_chosen(
     commands: &'static str,
     story: &'static str,
 ) -> Harm {
-    Harm {
-        mistake,
-        settings,
-        commands,
-        seed: 1,
-        end: Time::millis(1_000),
-        violates: "one value a slot",
-        story,
-    }
+    Harm { mistake, settings, commands, seed: 1, end: Time::millis(1_000), violates: "agreement", story }
 }
 
 const fn no_progress(mistake: &'static str, commands: &'static str, story: &'static str) -> Harm {
@@ -49,7 +41,7 @@ pub(super) const ACCEPTS_LOWER: Harm = two_values_chosen(
 );
 
 pub(super) const KEEPS_LOW_PROMISE: Harm = two_values_chosen(
-    "last_overwrites=on",
+    "accept_without_promise=on",
     FIVE_NODES,
     "100ms put c1 list=bike to n1; 139ms drop n1->n3 accept; 139ms drop n1->n4 accept; 139ms drop n1->n5 accept; \
      139ms delay n1->n2 accept by 200ms; 200ms put c2 list=book to n5; 217ms drop n5->n1 prepare; \

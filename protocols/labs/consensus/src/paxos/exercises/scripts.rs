@@ -7,7 +7,7 @@ use sim::prelude::*;
 
 /// With these delays, a request at time t has its Prepares in flight at t + 17 ms, and its Accepts at t + 39 ms.
 const SETTINGS: &str = "nodes=5 clients=4 load=off latency_min=10ms latency_max=10ms sync_min=2ms sync_max=2ms \
-                        patience=5ms heartbeat=60s timeout=60s give_up=600s";
+                        backoff=5ms heartbeat=60s timeout=60s client_deadline=600s";
 const BALLOT_INTERVAL_MS: u64 = 100;
 const PRESENTS: [&str; 6] = ["bike", "book", "kite", "lamp", "drum", "vase"];
 

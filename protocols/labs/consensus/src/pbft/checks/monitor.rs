@@ -126,7 +126,7 @@ impl Monitor {
             Fact::Checkpointed { number, digest } | Fact::Installed { number, digest, .. } => {
                 let states = Arc::make_mut(&mut self.first_checkpoint_digests);
                 let (first, at) = *states.entry(*number).or_insert((*digest, actor));
-                report.violation_if(first != *digest, CheckpointStatesMatch, || {
+                report.violation_if(first != *digest, CheckpointAgreement, || {
                     format!(
                         "at sequence number {number}, {actor}'s state has digest {digest}, \
                          but {at}'s has digest {first}"
@@ -136,7 +136,7 @@ impl Monitor {
                 report.concerns(&(number, actor, at, source));
                 keep_highest_keys(states, MAX_REMEMBERED_DIGESTS);
             }
-            Fact::Answered { text, response, timestamp: Some(timestamp), .. } => {
+            Fact::ResponseReceived { text, response, timestamp: Some(timestamp), .. } => {
                 let problem = match self.result_by_request.get(&(actor, *timestamp)) {
                     Some(result) if result == response => return,
                     Some(result) => {
@@ -146,7 +146,7 @@ impl Monitor {
                 };
                 let accepted = quote_client_result(&response.detail());
                 let sentence = format!("{actor} accepted {accepted} in response to “{text}”, but {problem}");
-                report.violation(AcceptedResultsWereExecuted, sentence);
+                report.violation(CorrectResults, sentence);
                 let correct = self.result_by_request.get(&(actor, *timestamp));
                 report.concerns(&(
                     actor,
@@ -156,7 +156,7 @@ impl Monitor {
                     correct,
                 ));
             }
-            Fact::Answered { text, response: response @ Response::Value(Some(value)), .. }
+            Fact::ResponseReceived { text, response: response @ Response::Value(Some(value)), .. }
                 if !self.valid_read_result_hashes.contains(&hash_read_result(text, value)) =>
             {
                 let sentence = format!(
@@ -164,12 +164,12 @@ impl Monitor {
                      but no replica has stored that value",
                     response.detail()
                 );
-                report.violation(AcceptedResultsWereExecuted, sentence);
+                report.violation(CorrectResults, sentence);
                 report.concerns(&(actor, distinctive_label(text), value));
             }
             Fact::Recovered { number, .. } => {
                 let reached = self.last_executed_by_replica.get(&actor);
-                report.goal_reached_if(reached.is_some_and(|it| number < it), SometimesStaleStateRestart);
+                report.goal_reached_if(reached.is_some_and(|it| number < it), ReplicaRecoversFromOlderState);
             }
             _ => {}
         }
@@ -218,7 +218,7 @@ impl Monitor {
                         "{id} relied on a forged certificate, which counts one {vote} as {count} votes"
                     ),
                 };
-                report.violation(VotesAreAuthentic, sentence);
+                report.violation(Authenticity, sentence);
                 return report.concerns(&(id, signer, vote.number, request));
             }
         }
@@ -269,7 +269,7 @@ impl Monitor {
         let prepared = Arc::make_mut(&mut self.first_prepared_by_slot);
         let (first, before, at) = &*prepared.entry(slot).or_insert_with(|| new.clone());
         let ((view, number), &(digest, ref text, actor)) = (slot, &new);
-        report.violation_if(*first != digest, OnePreparedRequestPerSlot, || {
+        report.violation_if(*first != digest, UniquePrepare, || {
             let other = if before == text { "a different " } else { "" };
             let (new, old) = (describe_request(text, digest), describe_request(before, *first));
             format!(
@@ -292,9 +292,9 @@ impl Monitor {
         order: &[(SequenceNumber, Digest, Arc<str>)],
         report: &mut MonitorReport,
     ) {
-        report.goal_reached_if(order.iter().any(|it| it.1 == Digest::NULL), SometimesNullRequestGapFill);
+        report.goal_reached_if(order.iter().any(|it| it.1 == Digest::NULL), NullRequestFillsGap);
         let has_request = order.iter().any(|it| it.1 != Digest::NULL);
-        report.goal_reached_if(has_request, SometimesPreparedRequestSurvivesViewChange);
+        report.goal_reached_if(has_request, RequestsCarriedOver);
         let numbers = (from.0 + 1..).map(SequenceNumber);
         for (number, first) in numbers.zip(self.first_execution_by_slot.range(from.0, u64::MAX)) {
             let FirstExecution { digest, request_label, replica, view: committed } = first.clone();
@@ -311,7 +311,7 @@ impl Monitor {
                      at that number",
                     describe_request(&request_label, digest)
                 );
-                report.violation(NewViewKeepsExecutedRequests, sentence);
+                report.violation(ViewChangeSafety, sentence);
                 let executed = distinctive_label(&request_label);
                 return report.concerns(&(view, number, replica, actor, executed, replacement));
             }

@@ -50,7 +50,7 @@ fn check_prepared_requests_match(
         if let Some(y) = y.filter(|y| y.view == x.view && y.digest != x.digest) {
             let sentence =
                 format!("{a} and {b} prepared conflicting requests: {a} holds a {x}, but {b} holds a {y}");
-            violations.push((Invariant::OnePreparedRequestPerSlot, sentence));
+            violations.push((Invariant::UniquePrepare, sentence));
         }
     }
 }
@@ -65,7 +65,7 @@ fn check_checkpoint_digests_match(
         let other = replica_b.durable_state().snapshots.get(number);
         if other.is_some_and(|other| other.digest != snapshot.digest) {
             let sentence = format!("{a} and {b} have different states at sequence number {number}");
-            violations.push((Invariant::CheckpointStatesMatch, sentence));
+            violations.push((Invariant::CheckpointAgreement, sentence));
         }
     }
 }

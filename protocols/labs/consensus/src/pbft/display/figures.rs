@@ -203,7 +203,7 @@ fn quorum_size_points(cluster_size_index: u32) -> Vec<CurvePoint> {
     let joined = count_facts!(change_trace, Fact::Changing { .. }) > f64::from(f + 1);
     let asked = (waited && joined).then_some(f as usize + 1);
     let replies = trace.facts_of_type().find_map(|(.., fact)| match fact {
-        Fact::Answered { replies, .. } => Some(usize::from(*replies)),
+        Fact::ResponseReceived { replies, .. } => Some(usize::from(*replies)),
         _ => None,
     });
     let replicas = first.view().actors.iter().filter(|actor| actor.id.is_node()).count();
@@ -231,8 +231,8 @@ fn commit_messages_received(trace: &Trace) -> Option<usize> {
 fn view_change_backoff_points(_case_index: u32) -> Vec<CurvePoint> {
     // n1 is silent, and no later primary's NEW-VIEW arrives.
     let trace = idle_cluster_experiment(2)
-        .set("patience=1s patience_max=600s status=100ms give_up=600s")
-        .commands(["0s lie n1 silent", "0s drop next 100000 *→* new-view", SAMPLE_WRITE_COMMAND])
+        .set("view_change_timeout=1s view_change_timeout_max=600s status_interval=100ms client_deadline=600s")
+        .commands(["0s byzantine n1 silent", "0s drop next 100000 *→* new-view", SAMPLE_WRITE_COMMAND])
         .run(Span::secs(60));
     let changes = trace.facts_of_type().filter_map(|(at, replica, fact)| match fact {
         Fact::Changing { view, .. } if replica == ActorId::node(7) => Some((view.0 as f64, at.seconds())),

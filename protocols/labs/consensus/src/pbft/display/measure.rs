@@ -14,7 +14,7 @@ sim::measures! {
     /// The longest time from the start of a view change until the next primary takes over.
     view_change in "s" = view_change_intervals(trace).longest_interval_seconds(end);
     /// Operations completed per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// The share of finished operations that received a response.
     availability in "%" = answers.success_percent();
     /// The median latency of completed operations.
@@ -26,7 +26,7 @@ sim::measures! {
     /// Messages sent per completed operation.
     messages = answers.messages_per_success();
     /// The number of invalid signatures, certificates, new views and states that replicas rejected.
-    refused = count_facts!(trace, Fact::Refused { .. });
+    rejected = count_facts!(trace, Fact::Rejected { .. });
 }
 
 /// Returns the time intervals in `trace` during which a view change was in progress. Each starts when a replica asks for a new

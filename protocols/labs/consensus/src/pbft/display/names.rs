@@ -1,15 +1,13 @@
-//! Titles and aliases for the IDs of the PBFT lab.
+//! The titles of the IDs of the PBFT lab.
 
 use crate::names::with_store_names;
 use sim::names::Name;
 
 pub(crate) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::setting("f", "Faults tolerated (f)").with_real_world_equivalent("PBFT paper: f"),
-    Name::setting("patience", "View-change timeout")
-        .with_alias("view_change_timeout")
-        .with_real_world_equivalent("PBFT paper: T"),
-    Name::setting("patience_max", "Maximum view-change timeout").with_alias("view_change_timeout_max"),
-    Name::setting("status", "Status message interval").with_alias("status_interval"),
+    Name::setting("view_change_timeout", "View-change timeout").with_real_world_equivalent("PBFT paper: T"),
+    Name::setting("view_change_timeout_max", "Maximum view-change timeout"),
+    Name::setting("status_interval", "Status message interval"),
     Name::setting("checkpoint_every", "Checkpoint interval"),
     Name::setting("window", "Watermark window").with_real_world_equivalent("PBFT paper: k in H = h + k"),
     Name::setting("signatures", "Signature scheme"),
@@ -33,11 +31,10 @@ pub(crate) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::pothole("votes_not_persisted", "Votes persisted", "Votes not persisted"),
     Name::pothole("weak_reads", "Direct reads need 2f+1 replies", "Direct reads need f+1 replies"),
     Name::pothole(
-        "any_progress_calms",
+        "timer_reset_by_any_request",
         "View-change timer tracks the oldest request",
         "Any request resets the timer"
-    )
-    .with_alias("timer_reset_by_any_request"),
+    ),
     Name::pothole(
         "timers_for_small_messages",
         "Timeouts allow for message size",
@@ -51,61 +48,31 @@ pub(crate) const DISPLAY_NAMES: &[Name] = with_store_names![
     ),
     Name::pothole("count_signatures", "Count signers", "Count signatures"),
     Name::guarantee("agreement", "Agreement", "Replicas executed different requests"),
-    Name::guarantee(
-        "no two requests prepare under one number of one view",
-        "Unique prepared request",
-        "Conflicting requests prepared"
-    )
-    .with_alias("unique-prepare"),
-    Name::guarantee(
-        "a new view keeps what was executed",
-        "View-change safety",
-        "New view lost an executed request"
-    )
-    .with_alias("view-change-safety"),
-    Name::guarantee(
-        "states after the same number are the same",
-        "Checkpoint agreement",
-        "Replica states diverged"
-    )
-    .with_alias("checkpoint-agreement"),
-    Name::guarantee(
-        "what a client believes was executed",
-        "Correct results",
-        "Client accepted a false result"
-    )
-    .with_alias("correct-results"),
-    Name::guarantee("nobody speaks for another", "Authenticity", "Forged message accepted")
-        .with_alias("authenticity"),
-    Name::guarantee("one vote each", "One vote per replica", "Vote counted twice")
-        .with_alias("one-vote-per-replica"),
-    Name::coverage("a view is changed", "A view change completes"),
-    Name::coverage("a new view takes over an order", "A new view carries over prepared requests")
-        .with_alias("requests-carried-over"),
-    Name::coverage("a null request fills a gap", "A null request fills a gap"),
-    Name::coverage("a view is joined", "A replica joins a view change"),
-    Name::coverage("a view is waited for in vain", "A view change times out")
-        .with_alias("view-change-timeout"),
-    Name::coverage("a checkpoint becomes stable", "A checkpoint becomes stable"),
-    Name::coverage("a state is taken over", "A replica catches up by state transfer")
-        .with_alias("state-transfer"),
-    Name::coverage("a liar contradicts itself", "The primary is caught equivocating")
-        .with_alias("equivocation-detected"),
-    Name::coverage("a forged signature is refused", "A forged signature is rejected"),
-    Name::coverage("a false certificate is refused", "An invalid certificate is rejected"),
-    Name::coverage("a false new view is refused", "An invalid NEW-VIEW is rejected"),
-    Name::coverage("a false state is refused", "An invalid state transfer is rejected"),
-    Name::coverage("a client hears replies that differ", "A client receives conflicting replies")
-        .with_alias("conflicting-replies"),
-    Name::coverage("a request has two numbers", "A request gets two sequence numbers"),
-    Name::coverage(
-        "a replica recovers with less than it had executed",
-        "A replica recovers from an older state"
-    ),
+    Name::guarantee("unique-prepare", "Unique prepared request", "Conflicting requests prepared"),
+    Name::guarantee("view-change-safety", "View-change safety", "New view lost an executed request"),
+    Name::guarantee("checkpoint-agreement", "Checkpoint agreement", "Replica states diverged"),
+    Name::guarantee("correct-results", "Correct results", "Client accepted a false result"),
+    Name::guarantee("authenticity", "Authenticity", "Forged message accepted"),
+    Name::guarantee("one-vote-per-replica", "One vote per replica", "Vote counted twice"),
+    Name::coverage("view-change-completes", "A view change completes"),
+    Name::coverage("requests-carried-over", "A new view carries over prepared requests"),
+    Name::coverage("null-request-fills-gap", "A null request fills a gap"),
+    Name::coverage("replica-joins-view-change", "A replica joins a view change"),
+    Name::coverage("view-change-timeout", "A view change times out"),
+    Name::coverage("checkpoint-becomes-stable", "A checkpoint becomes stable"),
+    Name::coverage("state-transfer", "A replica catches up by state transfer"),
+    Name::coverage("equivocation-detected", "The primary is caught equivocating"),
+    Name::coverage("forged-signature-rejected", "A forged signature is rejected"),
+    Name::coverage("invalid-certificate-rejected", "An invalid certificate is rejected"),
+    Name::coverage("invalid-new-view-rejected", "An invalid NEW-VIEW is rejected"),
+    Name::coverage("invalid-state-transfer-rejected", "An invalid state transfer is rejected"),
+    Name::coverage("conflicting-replies", "A client receives conflicting replies"),
+    Name::coverage("two-sequence-numbers", "A request gets two sequence numbers"),
+    Name::coverage("replica-recovers-from-older-state", "A replica recovers from an older state"),
     Name::measure("views", "Highest view"),
     Name::measure("view_change", "Longest view change"),
     Name::measure("executed", "Execution rate").higher_is_better(),
-    Name::measure("refused", "Invalid messages rejected").with_alias("rejected"),
+    Name::measure("rejected", "Invalid messages rejected"),
     Name::fact("primary", "Became the primary"),
     Name::fact("backup", "Became a backup"),
     Name::fact("changing", "View change started"),
@@ -118,19 +85,19 @@ pub(crate) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::fact("stable", "Checkpoint stable"),
     Name::fact("installed", "State installed"),
     Name::fact("equivocation", "Equivocation detected"),
-    Name::fact("refused", "Invalid message rejected").with_alias("rejected"),
+    Name::fact("rejected", "Invalid message rejected"),
     Name::fact("repeated", "Duplicate request detected"),
     Name::fact("recovered", "State recovered"),
-    Name::fact("differ", "Conflicting replies").with_alias("conflicting-reply"),
+    Name::fact("conflicting-reply", "Conflicting replies"),
     Name::field("view", "View"),
     Name::field("executed", "Last executed sequence number"),
     Name::field("committed", "Last committed sequence number"),
     Name::field("prepared", "Prepared certificates"),
     Name::field("stable", "Stable checkpoint"),
     Name::field("pending", "Pending requests"),
-    Name::field("patience", "View-change timeout").with_alias("view-change-timeout"),
+    Name::field("view-change-timeout", "View-change timeout"),
     Name::field("replies", "Replies"),
-    Name::field("believes", "Last known view").with_alias("known-view"),
+    Name::field("known-view", "Last known view"),
     Name::message("pre-prepare", "PRE-PREPARE message"),
     Name::message("prepare", "PREPARE message"),
     Name::message("commit", "COMMIT message"),
@@ -145,11 +112,11 @@ pub(crate) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::role("primary", "primary"),
     Name::role("backup", "backup"),
     Name::role("changing view", "replica in a view change"),
-    Name::role("left out", "non-member"),
+    Name::role("non-member", "non-member"),
     Name::state_panel("Requests", "Requests"),
     Name::state_panel("Who says what", "Votes received"),
     Name::state_panel("Waiting to leave", "Send queues"),
-    Name::timer("suspect", "view-change").with_alias("view-change"),
+    Name::timer("view-change", "view-change"),
     Name::timer("status", "status"),
     Name::byzantine_behaviour("equivocate", "equivocation"),
     Name::byzantine_behaviour("swap", "swapped sequence numbers"),
@@ -159,15 +126,10 @@ pub(crate) const DISPLAY_NAMES: &[Name] = with_store_names![
     Name::byzantine_behaviour("contradict", "conflicting votes"),
     Name::byzantine_behaviour("falsify", "false results and states"),
     Name::byzantine_behaviour("rewrite", "false view-change messages"),
-    Name::byzantine_behaviour("ignore", "censorship of one client").with_alias("censor"),
-    Name::byzantine_behaviour("whim", "random misbehaviour").with_alias("random"),
-    Name::byzantine_behaviour("relabel", "signature algorithm confusion").with_alias("algorithm-confusion"),
-    Name::byzantine_behaviour("repeat", "duplicate signatures").with_alias("repeat-signatures"),
+    Name::byzantine_behaviour("censor", "censorship of one client"),
+    Name::byzantine_behaviour("random", "random misbehaviour"),
+    Name::byzantine_behaviour("algorithm-confusion", "signature algorithm confusion"),
+    Name::byzantine_behaviour("repeat-signatures", "duplicate signatures"),
     Name::byzantine_behaviour("quantum", "quantum signature forgery"),
     Name::command("suspect", "Start a view change", "{who} suspects the primary and starts a view change"),
-    // The names of a figure's curves, which are IDs.
-    Name::reworded("Raft differs", "Raft: runs that diverge"),
-    Name::reworded("Raft answers", "Raft: requests answered"),
-    Name::reworded("PBFT differs", "PBFT: runs that diverge"),
-    Name::reworded("PBFT answers", "PBFT: requests answered"),
 ];

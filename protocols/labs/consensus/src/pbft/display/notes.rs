@@ -12,15 +12,16 @@ pub(crate) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     let potholes = set.potholes;
     let busy_clients = format_enabled_bugs(&[
         ("weak_reads", potholes.weak_reads),
-        ("timer_reset_by_any_request", potholes.any_progress_calms),
+        ("timer_reset_by_any_request", potholes.timer_reset_by_any_request),
     ]);
-    let max_timeout = set.patience_max.max(set.patience);
-    let max_timeout = format_span_if_overridden("view_change_timeout_max", set.patience_max, max_timeout);
+    let max_timeout = set.view_change_timeout_max.max(set.view_change_timeout);
+    let max_timeout =
+        format_span_if_overridden("view_change_timeout_max", set.view_change_timeout_max, max_timeout);
     let signatures = (set.signatures != used.signatures).then(|| "signatures=ml-dsa-44".to_owned());
     let for_busy_clients = [
         (set.reads != used.reads).then(|| "reads=direct".to_owned()),
         format_setting_if_overridden("reads_share", set.reads_share, used.reads_share),
-        format_span_if_overridden("think_time", set.think, used.think),
+        format_span_if_overridden("think_time", set.think_time, used.think_time),
     ];
     let notes = [
         format_overridden_settings_note("the increased view_change_timeout setting", [max_timeout]),

@@ -31,9 +31,13 @@ pub(crate) const BYZANTINE_BEHAVIOUR_LABELS: [&str; BYZANTINE_LEADER_BEHAVIOURS.
 
 /// The name of the chart series that shows the share of runs in which PBFT replicas diverge. The expected values for this series
 /// are all zero, because the paper proves that honest replicas never diverge.
-pub(crate) const PBFT_DIVERGENCE_CURVE_NAME: &str = "PBFT differs";
-pub(crate) const COMPARISON_CURVE_NAMES: [&str; 4] =
-    ["Raft differs", "Raft answers", PBFT_DIVERGENCE_CURVE_NAME, "PBFT answers"];
+pub(crate) const PBFT_DIVERGENCE_CURVE_NAME: &str = "PBFT: runs that diverge";
+pub(crate) const COMPARISON_CURVE_NAMES: [&str; 4] = [
+    "Raft: runs that diverge",
+    "Raft: requests answered",
+    PBFT_DIVERGENCE_CURVE_NAME,
+    "PBFT: requests answered",
+];
 /// The number of cases in the comparison: one for each combination of protocol (Raft or PBFT) and leader behaviour.
 pub(crate) const COMPARISON_CASE_COUNT: u32 = 2 * BYZANTINE_LEADER_BEHAVIOURS.len() as u32;
 
@@ -44,7 +48,7 @@ const BYZANTINE_START_TIME: Time = Time::millis(2_000);
 
 /// The client and network settings of both the Raft and the PBFT runs in the comparison.
 const SHARED_EXPERIMENT_SETTINGS_TEXT: &str =
-    "clients=3 latency_min=10ms latency_max=30ms think=100ms give_up=3s";
+    "clients=3 latency_min=10ms latency_max=30ms think_time=100ms client_deadline=3s";
 
 /// The Raft side of the comparison with PBFT, as `(lab, setting, role)`. `setting` is applied in addition to the shared settings,
 /// and `role` is the word that selects the leader in a simulator command.

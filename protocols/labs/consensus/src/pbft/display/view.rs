@@ -26,7 +26,7 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
     }
     let number = replica.view();
     if replica.is_outside_replica_group() {
-        let role = ShownRole::new(RoleCategory::Learner, "left out", number.0);
+        let role = ShownRole::new(RoleCategory::Learner, "non-member", number.0);
         return view.set_heading(role, "Excluded from the replica group");
     }
     let (rank, label, headline) = match replica.role() {
@@ -55,10 +55,10 @@ fn describe_replica(replica: &Replica, view: &mut ActorView) {
     view.add_field("stable", "stable checkpoint", replica.stable_checkpoint(), "stable");
     let pending = replica.pending_requests().map(|it| format!("{} of {}", it.short_label(), it.client));
     view.add_field("pending", "pending requests", join_or_none(pending), "pre-prepared");
-    view.add_field("patience", "view-change timeout", replica.view_change_timeout(), "changing");
+    view.add_field("view-change-timeout", "view-change timeout", replica.view_change_timeout(), "changing");
     if matches!(replica.role(), Role::Changing) {
         let asking = replica.view_changes().map(|change| format!("{} {}", change.by, change.view));
-        view.add_field("asks", "view requested by each replica", join_or_none(asking), "changing");
+        view.add_field("request", "view requested by each replica", join_or_none(asking), "changing");
     }
     let values = replica.store().values().map(|(key, value)| format!("{key}={value}"));
     view.add_field("values", "stored values", join_or_none(values), "executed");
@@ -81,9 +81,9 @@ fn describe_client(client: &Client<PbftClient>, view: &mut ActorView) {
         (Some(open), _) => {
             let label = open.request.operation.label();
             let replies = client.memory.replies.iter();
-            let said = replies.map(|(by, reply)| format!("{by} {}", reply.response.trace_text()));
-            view.add_field("asks", "request", &label, "asked");
-            view.add_field("replies", "replies", join_or_none(said), "differ");
+            let said = replies.map(|(by, reply)| format!("{by} {}", reply.response.summary()));
+            view.add_field("request", "request", &label, "request-sent");
+            view.add_field("replies", "replies", join_or_none(said), "conflicting-reply");
             let heard = match client.memory.max_matching_reply_count() {
                 0 => "no reply yet".to_owned(),
                 1 => "1 reply".to_owned(),
@@ -98,7 +98,7 @@ fn describe_client(client: &Client<PbftClient>, view: &mut ActorView) {
     if client.queued_count() > 0 {
         view.add_field("queue", "queued requests", client.queued_count(), "");
     }
-    view.add_field("believes", "last known view", client.memory.view, "answered");
+    view.add_field("known-view", "last known view", client.memory.view, "response-received");
 }
 
 // --- strips ---

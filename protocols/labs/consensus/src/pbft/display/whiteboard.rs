@@ -212,9 +212,8 @@ fn request_order_panel(settings: &Settings, past: &TraceSoFar<'_>, facts: &Recen
     entries.retain(|entry| columns.contains(&entry.number.0));
     // Several replicas may enter the view that drops an executed request at the same time.
     let dropped = conflict.filter(|[_, new]| new.stage == RequestStage::PrePrepared).map(|[old, _]| old);
-    let is_request_lost = past
-        .shown_violation()
-        .is_some_and(|it| it.id == crate::pbft::Invariant::NewViewKeepsExecutedRequests.name());
+    let is_request_lost =
+        past.shown_violation().is_some_and(|it| it.id == crate::pbft::Invariant::ViewChangeSafety.name());
     for replica in settings.replica_ids() {
         let cell = |number: u64| {
             let is_here = |entry: &&SlotProgress<'_>| (entry.replica, entry.number.0) == (replica, number);
@@ -311,7 +310,7 @@ fn message_lanes(
         let cause = (time_of_send_decision(past, message.sent_by), message.from);
         let belongs = |phase: &usize| match request {
             Some((at, _)) if *phase == 0 => {
-                message.ended <= at && at.since(message.ended) <= settings.work * 8
+                message.ended <= at && at.since(message.ended) <= settings.processing_time * 8
             }
             Some(_) => causes.iter().any(|it| (Some(it.0), it.1) == cause && kind.ends_with(it.2)),
             None => *phase > 4,

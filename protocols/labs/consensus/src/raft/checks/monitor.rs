@@ -182,7 +182,7 @@ impl Monitor {
             (Installed { last, .. }, Some(log)) => self.on_snapshot_installed(actor, *last, log, report),
             (Acknowledged { entry, .. }, _) => self.on_acknowledged_to_client(actor, *entry, report),
             (Deduplicated { late: false, client }, _) => self.on_retry_deduplicated(actor, *client),
-            (Answered { text, answer, node }, _) => {
+            (ResponseReceived { text, answer, node }, _) => {
                 if let Some(retry) = self.deduplicated_retries.remove(&actor)
                     && (retry.leader, &*retry.request_label, "ok") == (*node, &**text, &**answer)
                 {
@@ -218,7 +218,7 @@ impl Monitor {
         record.is_transfer_election = transfer;
         let had_rivals =
             self.candidates_by_term.get(&before).is_some_and(|all| all.len() > 1 && all.contains(&node));
-        report.goal_reached_if(had_rivals && !self.leader_by_term.contains_key(&before), SometimesSplitVote);
+        report.goal_reached_if(had_rivals && !self.leader_by_term.contains_key(&before), SplitVote);
         let candidates = Arc::make_mut(&mut self.candidates_by_term);
         candidates.entry(term).or_default().insert(node);
         candidates.retain(|old, _| old.0 + MAX_TRACKED_TERMS > term.0);
@@ -228,9 +228,9 @@ impl Monitor {
         let acked = Some(Arc::clone(&self.client_acked_index_by_term));
         let record = self.tracked_node_mut(node);
         (record.term, record.is_leader, record.acked_before_election) = (term, true, acked);
-        report.goal_reached_if(record.is_transfer_election, SometimesLeadershipTransfer);
+        report.goal_reached_if(record.is_transfer_election, LeadershipTransferred);
         let is_replacement = self.leader_by_term.last_key_value().is_some_and(|(_, last)| *last != node);
-        report.goal_reached_if(is_replacement, SometimesLeaderReplacement);
+        report.goal_reached_if(is_replacement, LeaderReplaced);
         let first = *Arc::make_mut(&mut self.leader_by_term).entry(term).or_insert(node);
         report.violation_if(first != node, ElectionSafety, || {
             format!("{first} and {node} were both elected leader in term {term}")
@@ -334,7 +334,7 @@ impl Monitor {
                     let (id, text) = (version.describe(index), version.entry.payload.short_label());
                     let sentence =
                         format!("{id} ({text}) was acknowledged, but {node} has lost the last copy of it");
-                    report.violation(AcknowledgedWriteSurvives, sentence);
+                    report.violation(Durability, sentence);
                     report.concerns(&(node, version.id(index), &version.entry));
                 }
             }
@@ -358,7 +358,7 @@ impl Monitor {
     fn on_started(&mut self, node: ActorId, log: Option<&Log>, report: &mut MonitorReport) {
         let Some(log) = log else { return };
         let (before, last) = (self.tracked_node_mut(node).last_entry, log.last_entry_id());
-        report.goal_reached_if(before != last && before != EntryId::ZERO, SometimesUnsyncedEntryLoss);
+        report.goal_reached_if(before != last && before != EntryId::ZERO, UnsyncedWriteLost);
         self.resync_with_log(node, log.last_compacted().index, log, report);
         self.tracked_node_mut(node).is_leader = false;
     }
@@ -404,7 +404,7 @@ impl Monitor {
             if version.remove_holder_detecting_loss(node) {
                 let id = version.describe(at);
                 let sentence = format!("{id} was acknowledged, but {node} has lost the last copy of it");
-                report.violation(AcknowledgedWriteSurvives, sentence);
+                report.violation(Durability, sentence);
                 report.concerns(&(node, version.id(at), &version.entry));
             }
         }
@@ -450,7 +450,7 @@ impl Monitor {
                 Some(at) => format!("{id} {lacks} and holds another copy of that request at index {at}"),
                 None => format!("{id} ({text}) {lacks}"),
             };
-            report.violation(AcknowledgedWriteSurvives, sentence);
+            report.violation(Durability, sentence);
             let lost = retry.is_none().then_some(&version.entry);
             report.concerns(&(node, term, version.id(index), lost, retry.map(LogIndex)));
         }
@@ -501,7 +501,7 @@ impl Monitor {
             });
             report.concerns(&(node, other_node, here.id(index), other.id(index), &here.entry, &other.entry));
         }
-        report.goal_reached_if(counted && here.entry.term < term, SometimesOldTermEntryCommit);
+        report.goal_reached_if(counted && here.entry.term < term, OldTermEntryCommitted);
         if here.committed_in_term.is_none() {
             let mut versions = versions.clone();
             versions[mine].committed_in_term = Some(term);
@@ -612,9 +612,7 @@ mod tests {
             for fact in &[leader(1), appended(1, 1, 1), committed(1, 1)][usize::from(is_elected_first)..] {
                 monitor.check_fact(N2, fact, Some(&log(&[1])), &mut report);
             }
-            report
-                .all_violations()
-                .any(|(index, _)| Invariant::ALL[index].name == AcknowledgedWriteSurvives.name())
+            report.all_violations().any(|(index, _)| Invariant::ALL[index].name == Durability.name())
         };
         assert_eq!([false, true].map(loses_write), [true, false]);
     }
@@ -672,7 +670,7 @@ mod tests {
         facts.push((N1, truncated.clone(), &[][..]));
         assert!(violations_after(&facts).is_empty());
         facts.push((N2, truncated, &[][..]));
-        assert_eq!(violations_after(&facts), [Invariant::AcknowledgedWriteSurvives.name()]);
+        assert_eq!(violations_after(&facts), [Invariant::Durability.name()]);
     }
 
     /// The client's only “ok” answers a retry, and comes from the leader's session table.
@@ -681,13 +679,12 @@ mod tests {
         use crate::store::{ClientCommand, Operation};
         let client = ActorId::client(1);
         let operation = Operation::Put { key: "x".into(), value: "1".into() };
-        let answered = Fact::Answered { text: operation.label().into(), answer: "ok".into(), node: N1 };
+        let answered =
+            Fact::ResponseReceived { text: operation.label().into(), answer: "ok".into(), node: N1 };
         let payload = EntryPayload::Command(Arc::new(ClientCommand { client, sequence: 1, operation }));
         let mut written = Log::default();
         written.append(&[Entry { term: Term(1), payload }]);
-        for (reply_arrives, broken) in
-            [(false, vec![]), (true, vec![Invariant::AcknowledgedWriteSurvives.name()])]
-        {
+        for (reply_arrives, broken) in [(false, vec![]), (true, vec![Invariant::Durability.name()])] {
             let (mut monitor, mut report) = (monitor(), MonitorReport::default());
             let retry = Fact::Deduplicated { client, late: false };
             for fact in [leader(1), appended(1, 1, 1), committed(1, 1), retry] {
@@ -718,15 +715,12 @@ mod tests {
         assert!(violations_after(&[&told[..], &with].concat()).is_empty());
         let without =
             [(N2, leader(2), &[][..]), (N2, appended(1, 1, 2), &[2][..]), (N2, committed(1, 1), &[2][..])];
-        assert_eq!(
-            violations_after(&[&told[..], &without].concat()),
-            [Invariant::AcknowledgedWriteSurvives.name()]
-        );
+        assert_eq!(violations_after(&[&told[..], &without].concat()), [Invariant::Durability.name()]);
         let [led, added, ok] = told;
         let late = [&[led, added], &without[..], &[ok]].concat();
         assert_eq!(
             violations_after(&late),
-            [Invariant::AcknowledgedWriteSurvives.name()],
+            [Invariant::Durability.name()],
             "told ok once another has gone on without it"
         );
     }

@@ -39,7 +39,14 @@ impl TestCluster {
     fn new(nodes: u16, set: &[&str]) -> Self {
         let mut parameters = Parameters::defaults(Settings::PARAMETERS);
         let nodes = format!("nodes={nodes}");
-        let fixed = ["load=off", "clients=1", "prevote=off", "sticky=off", "snapshot_every=0", "work=0s"];
+        let fixed = [
+            "load=off",
+            "clients=1",
+            "prevote=off",
+            "leader_stickiness=off",
+            "snapshot_every=0",
+            "processing_time=0s",
+        ];
         let long_timeouts =
             ["election_min=30s", "election_max=60s", "sync_min=1us", "sync_max=1us", "heartbeat=20s"];
         for assignment in [&*nodes].iter().chain(&fixed).chain(&long_timeouts).chain(set) {
@@ -68,9 +75,9 @@ impl TestCluster {
     /// Lets `to` receive this message, as if `from` had sent it.
     fn inject_message(&mut self, from: ActorId, to: ActorId, term: u64, body: MessageBody) {
         INJECTED_MESSAGE.with(|slot| *slot.borrow_mut() = Some(Message { term: Term(term), body }));
-        self.run_command(&format!("duplicate {from}→{to} vote"));
-        self.run_command(&format!("bend {from}→{to} vote injected"));
-        self.run_command(&format!("deliver {from}→{to} vote"));
+        self.run_command(&format!("duplicate {from}→{to} request-vote"));
+        self.run_command(&format!("tamper {from}→{to} request-vote injected"));
+        self.run_command(&format!("deliver {from}→{to} request-vote"));
         self.run_for(Span::millis(1));
     }
 
@@ -216,7 +223,7 @@ fn new_server_snapshot_has_configuration() {
     );
     for _ in 0..3 {
         if bench.node(node_id(1)).commit_index() < LogIndex(2) {
-            bench.run_command("deliver n2→n1 matched");
+            bench.run_command("deliver n2→n1 append-entries-ok");
         }
     }
     for _ in 0..2 {

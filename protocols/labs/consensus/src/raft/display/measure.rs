@@ -17,7 +17,7 @@ sim::measures! {
     /// The number of elections that produced a leader.
     elections = count_facts!(trace, Fact::Leader { .. });
     /// Operations completed per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// The share of finished operations that received a response.
     availability in "%" = answers.success_percent();
     /// The median latency of completed operations.

@@ -34,7 +34,7 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
         Role::Candidate(_) => (RoleCategory::Candidate, "candidate", "Candidate in"),
         Role::PreCandidate(_) => (RoleCategory::Candidate, "pre-candidate", "Pre-candidate in"),
         Role::Follower { .. } if raft.is_voter() => (RoleCategory::Follower, "follower", "Follower in"),
-        Role::Follower { .. } => (RoleCategory::Learner, "not a member", "Non-member in"),
+        Role::Follower { .. } => (RoleCategory::Learner, "non-member", "Non-member in"),
     };
     view.set_heading(ShownRole::new(rank, label, term.0), &format!("{headline} term {term}"));
     view.subline = status_subtitle(raft, view.reaches);
@@ -56,9 +56,9 @@ fn describe_server(raft: &RaftNode, view: &mut ActorView) {
     if let Role::Leader(leader) = raft.role() {
         let heard = leader.majority_last_heard_at(raft.id, raft.configuration());
         let answered = heard.map_or_else(|| "not needed".to_owned(), |heard| format!("at {heard}"));
-        view.add_field("heard", "last heard from a majority (local clock)", answered, "");
+        view.add_field("last-heard", "last heard from a majority (local clock)", answered, "");
         let reason = explain_why_still_leader(raft, leader, heard);
-        view.add_field("leads", "reason for remaining leader", reason, "");
+        view.add_field("leader-reason", "reason for remaining leader", reason, "");
         let matched = leader.progress.iter().map(|(node, progress)| format!("{node} {}", progress.matched));
         view.add_field("matched", "match index", join_with(matched, ", "), "");
         view.add_field("reads", "pending reads", leader.reads.len(), "");
@@ -134,7 +134,7 @@ fn add_log_field(log: &Log, view: &mut ActorView) {
 
 fn describe_client(client: &Client<RaftClient>, view: &mut ActorView) {
     client.fill_view(view, |request| request.operation.label());
-    view.add_field_if_some("believes", "last known leader", client.memory.leader, "answered");
+    view.add_field_if_some("known-leader", "last known leader", client.memory.leader, "response-received");
 }
 
 /// Builds the "Logs" panel, which has one row per node and one cell per log entry.

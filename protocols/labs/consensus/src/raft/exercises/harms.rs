@@ -3,16 +3,16 @@
 use sim::Time;
 use sim::lab::cases::Harm;
 
-const ELECTION_SAFETY: &str = "at most one leader a term";
-const LEADER_COMPLETENESS: &str = "a leader has everything committed before it";
-const STATE_MACHINE_SAFETY: &str = "all apply the same entry at an index";
+const ELECTION_SAFETY: &str = "election-safety";
+const LEADER_COMPLETENESS: &str = "leader-completeness";
+const STATE_MACHINE_SAFETY: &str = "state-machine-safety";
 
 /// Plain figure 2 with fixed latencies, in which only the script starts elections and requests.
 macro_rules! scripted {
     ($more:literal) => {
         concat!(
-            "load=off prevote=off sticky=off check_quorum=off election_min=60s election_max=120s latency_min=20ms \
-             latency_max=20ms sync_min=2ms sync_max=2ms timeout=60s give_up=120s ",
+            "load=off prevote=off leader_stickiness=off check_quorum=off election_min=60s election_max=120s latency_min=20ms \
+             latency_max=20ms sync_min=2ms sync_max=2ms timeout=60s client_deadline=120s ",
             $more
         )
     };
@@ -105,7 +105,7 @@ pub(super) const CONFLICT_KEPT: Harm = Harm {
 };
 
 pub(super) const MATCH_DELETED: Harm = Harm {
-    mistake: "prefix_truncates=on",
+    mistake: "always_truncate=on",
     settings: scripted!("nodes=3 clients=2 heartbeat=5s"),
     commands: "10ms fire n1 election; 300ms partition n3; 310ms push c1 list=milk to n1; 340ms duplicate n1->n2; \
          341ms delay n1->n2 #2 by 300ms; 400ms push c2 list=eggs to n1; 750ms crash n1; 750ms reconnect; \
@@ -119,7 +119,7 @@ pub(super) const MATCH_DELETED: Harm = Harm {
 
 pub(super) const REPLICATION_STALLS: Harm = Harm {
     mistake: "reject_overlap=on",
-    settings: "nodes=3 clients=1 load=off give_up=10s",
+    settings: "nodes=3 clients=1 load=off client_deadline=10s",
     commands: "10ms fire n1 election; 1s partition n1; 1.01s put c1 list=milk; 1.45s fire n2 election; \
          1.6s crash n3; 1.7s heal n1 n2",
     seed: 1,
@@ -139,14 +139,14 @@ pub(super) const MINORITY_TRUSTED: Harm = Harm {
          500ms fire n5 election",
     seed: 1,
     end: Time::millis(1_500),
-    violates: "an acknowledged write survives",
+    violates: "durability",
     story: "Here the leader treats a write as done before a majority has it. n1 acknowledges “milk”, which reaches only \
          n2. The other three servers elect n5, which has never seen it.",
 };
 
 pub(super) const FIGURE_8: Harm = Harm {
     mistake: "commit_old_terms=on",
-    settings: scripted!("nodes=5 clients=1 batch=1 eager=off"),
+    settings: scripted!("nodes=5 clients=1 batch=1 eager_replication=off"),
     commands: "10ms fire n1 election; 400ms partition n1 n2 | n3 n4 n5; 410ms put c1 list=milk to n1; \
          600ms fire n5 election; 660ms reconnect; 660ms partition n5; 750ms fire n1 election; \
          900ms reconnect; 900ms partition n1; 1300ms fire n5 election",
@@ -159,7 +159,7 @@ pub(super) const FIGURE_8: Harm = Harm {
 
 pub(super) const COMMITS_STALL: Harm = Harm {
     mistake: "never_commit_old_terms=on",
-    settings: "nodes=3 clients=1 load=off give_up=10s latency_min=20ms latency_max=20ms",
+    settings: "nodes=3 clients=1 load=off client_deadline=10s latency_min=20ms latency_max=20ms",
     commands: "10ms fire n1 election; 1s put c1 list=milk; 1.085s crash n1; 2s restart n1",
     seed: 1,
     end: Time::millis(10_000),

@@ -8,8 +8,8 @@ use sim::prelude::*;
 pub(super) const MAX_ENTRIES: u64 = 5;
 
 /// Plain figure 2, in which nothing happens unless the script causes it, so that a run has few events.
-const SETTINGS: &str = "clients=2 load=off prevote=off sticky=off check_quorum=off election_min=60s election_max=120s \
-     heartbeat=60s latency_min=5ms latency_max=15ms sync_min=1ms sync_max=2ms timeout=60s give_up=50ms";
+const SETTINGS: &str = "clients=2 load=off prevote=off leader_stickiness=off check_quorum=off election_min=60s election_max=120s \
+     heartbeat=60s latency_min=5ms latency_max=15ms sync_min=1ms sync_max=2ms timeout=60s client_deadline=50ms";
 
 /// A server's handling of a message.
 pub(super) struct Delivery<'a> {

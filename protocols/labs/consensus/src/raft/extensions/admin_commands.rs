@@ -6,7 +6,6 @@
 //! majorities of the two new configurations might not overlap.
 
 use crate::raft::display::narrate;
-use crate::raft::fact::describe_admin_command_refusal;
 use crate::raft::message::AdminCommand;
 use crate::raft::node::{FollowerProgress, Role};
 use crate::raft::{BecameFollowerReason, Configuration, Context, EntryPayload, Fact, LogIndex, RaftNode};
@@ -35,14 +34,21 @@ fn explaining_rule_id(command: AdminCommand) -> &'static str {
     if matches!(command, AdminCommand::TransferLeadership) { "transfer" } else { "membership" }
 }
 
+fn describe_refusal(command: AdminCommand, node: ActorId, reason: &str) -> String {
+    match command {
+        AdminCommand::TransferLeadership => format!("cannot transfer leadership to {node}, because {reason}"),
+        _ => format!("cannot {} {node}, because {reason}", command.name()),
+    }
+}
+
 impl RaftNode {
     /// Handles a user command: `add n6`, `remove n3` or `transfer n2`. The first argument names the node.
     pub(crate) fn on_user_command(&mut self, verb: &str, args: &[Arc<str>], context: &mut Context<'_>) {
         let Some(node) = args.first().and_then(|word| word.parse::<ActorId>().ok()) else { return };
         let Some(command) = AdminCommand::from_name(verb) else { return };
         if let Err(reason) = self.execute_admin_command(command, node, context) {
-            let reason: Arc<str> = format!("{verb} {node}: {reason}").into();
-            context.rule(explaining_rule_id(command), || describe_admin_command_refusal(&reason));
+            let reason: Arc<str> = describe_refusal(command, node, &reason).into();
+            context.rule(explaining_rule_id(command), || reason.to_string());
             context.report_fact(Fact::Declined { reason });
         } else {
             self.await_admin_command(command, node, context);
@@ -54,10 +60,7 @@ impl RaftNode {
         if self.is_leader()
             && let Err(reason) = self.execute_admin_command(verb, node, context)
         {
-            let name = verb.name();
-            context.rule(explaining_rule_id(verb), || {
-                describe_admin_command_refusal(&format!("{name} {node}: {reason}"))
-            });
+            context.rule(explaining_rule_id(verb), || describe_refusal(verb, node, &reason));
         }
     }
 
@@ -76,38 +79,38 @@ impl RaftNode {
 
     // --- members ---
 
-    /// Checks that this node is the leader and may start a membership change now, and otherwise returns the reason. Do not reword
-    /// the reasons in this file, because that would change the hash of recorded runs. `names.rs` maps them to the text that users
-    /// see.
+    /// Checks that this node is the leader and may start a membership change now, and otherwise returns the reason.
     fn check_can_reconfigure(&self, context: &mut Context<'_>) -> AdminResult {
-        let Role::Leader(leader) = &self.role else { return Err("it does not lead".to_owned()) };
+        let Role::Leader(leader) = &self.role else {
+            return Err("only the leader can change the membership".to_owned());
+        };
         if leader.transfer.is_some() {
-            return Err("it is giving its office away".to_owned());
+            return Err("a leadership transfer is in progress".to_owned());
         }
         // One change at a time. The majorities of two configurations are sure to overlap only if the
         // configurations differ by a single server (Ongaro 2014, §4.1).
         if let Some(index) = self.uncommitted_configuration_index() {
-            return Err(format!("the change in entry {index} is not committed yet"));
+            return Err(format!("the membership change at index {index} is not committed yet"));
         }
         // An earlier leader may have started a change that this leader never saw. Committing an entry of this
-        // term ensures that such a change can no longer win. Pothole: `unfixed_membership` skips this check.
+        // term ensures that such a change can no longer win. Pothole: `early_reconfiguration` skips this check.
         let unproven = self.commit_index < leader.start;
-        if unproven && !context.settings().potholes.unfixed_membership {
-            return Err(format!("no entry of term {} is committed yet", self.term()));
+        if unproven && !context.settings().potholes.early_reconfiguration {
+            return Err(format!("it has not yet committed an entry in term {}", self.term()));
         }
         Ok(())
     }
 
     fn start_adding_server(&mut self, node: ActorId, context: &mut Context<'_>) -> AdminResult {
         if self.configuration().is_voter(node) {
-            return Err("it is a member".to_owned());
+            return Err(format!("{node} is already a member"));
         }
         self.check_can_reconfigure(context)?;
         let now = context.monotonic_time();
         let target = self.last_log_index();
         let Role::Leader(leader) = &mut self.role else { return Ok(()) };
         if let Some(joining) = leader.joining {
-            return Err(format!("{} is being added", joining.node));
+            return Err(format!("another new member, {}, is still catching up", joining.node));
         }
         // The server gets the log before it gets a vote. As a voter with an empty log, it could hold up
         // commits until it had caught up (Ongaro 2014, §4.2.1).
@@ -129,10 +132,10 @@ impl RaftNode {
 
     fn remove_server(&mut self, node: ActorId, context: &mut Context<'_>) -> AdminResult {
         if !self.configuration().is_voter(node) {
-            return Err("it is not a member".to_owned());
+            return Err(format!("{node} is not a member"));
         }
         if self.configuration().voters().len() == 1 {
-            return Err("it is the only member".to_owned());
+            return Err(format!("{node} is the only member"));
         }
         self.check_can_reconfigure(context)?;
         self.propose_configuration(self.configuration().without_voter(node), context);
@@ -169,7 +172,7 @@ impl RaftNode {
             return context.rule("membership", narrate::repeats_catch_up(node, took));
         }
         leader.joining = None;
-        let too_slow = || Err(format!("it did not catch up in {MAX_CATCH_UP_ROUNDS} rounds"));
+        let too_slow = || Err(format!("{node} did not catch up in {MAX_CATCH_UP_ROUNDS} rounds"));
         let may = if took > timeout { too_slow() } else { may };
         if let Err(reason) = may {
             leader.progress.remove(&node);
@@ -179,7 +182,8 @@ impl RaftNode {
                 format!("another change was in progress when {node} caught up")
             };
             self.fail_admin_command(AdminCommand::AddServer, node, &why, context);
-            return context.report_fact(Fact::Declined { reason: format!("add {node}: {reason}").into() });
+            let reason = describe_refusal(AdminCommand::AddServer, node, &reason).into();
+            return context.report_fact(Fact::Declined { reason });
         }
         self.propose_configuration(self.configuration().with_voter(node), context);
     }
@@ -195,7 +199,8 @@ impl RaftNode {
             leader.progress.remove(&joining.node);
             let why = format!("{} did not respond", joining.node);
             self.fail_admin_command(AdminCommand::AddServer, joining.node, &why, context);
-            let reason = format!("add {}: it is not heard", joining.node).into();
+            let reason = format!("{} is not responding", joining.node);
+            let reason = describe_refusal(AdminCommand::AddServer, joining.node, &reason).into();
             context.report_fact(Fact::Declined { reason });
         }
     }

@@ -17,14 +17,14 @@ use sim::prelude::*;
 impl RaftNode {
     /// Does the housekeeping that precedes every event.
     pub(super) fn before_event(&mut self, context: &mut Context<'_>) {
-        context.simulate_processing_time(context.settings().work);
+        context.simulate_processing_time(context.settings().processing_time);
         self.block_on_earlier_fsync(context);
         self.compact_log_if_due(context);
     }
 
     pub(super) fn on_extension_event(&mut self, event: Event, context: &mut Context<'_>) {
         match event {
-            Event::Timer(Timer::TransferTimeout) => self.on_transfer_timeout(context),
+            Event::Timer(Timer::Transfer) => self.on_transfer_timeout(context),
             Event::LabCommand { verb, words } => self.on_user_command(&verb, &words, context),
             _ => {}
         }
@@ -88,7 +88,7 @@ impl RaftNode {
 
     /// Restarts the election timer if it is too early for an election, and returns whether it did.
     pub(super) fn try_postpone_election(&mut self, context: &mut Context<'_>) -> bool {
-        if context.settings().reads == ReadMode::LeaderLease && self.has_recent_leader_contact(context) {
+        if context.settings().reads == ReadMode::Lease && self.has_recent_leader_contact(context) {
             // A leader with a lease answers reads on its own, trusting that no successor is elected before
             // the lease expires (Ongaro 2014, §6.4.1).
             context.rule("election-timeout", narrate::waits_for_lease());

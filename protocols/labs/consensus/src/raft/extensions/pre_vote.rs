@@ -19,7 +19,7 @@ impl RaftNode {
         // The term does not change yet. A partitioned node would otherwise raise its term at every timeout,
         // and depose a working leader with that term when it reconnects.
         self.role = Role::PreCandidate(VoteTally::default());
-        context.report_fact(Fact::PreCandidate { term: self.term() });
+        context.report_fact(Fact::Precandidate { term: self.term() });
         self.reset_election_timer(context);
         for peer in self.peers() {
             self.send(peer, MessageBody::PreVote { last: self.last_entry_id() }, context);
@@ -75,7 +75,7 @@ impl RaftNode {
     /// Whether this node has heard from a leader too recently to consider a candidate in `term`. That holds
     /// even if a late reply has already moved this node to `term`, because the leader's lease relies on it.
     pub(crate) fn sticks_to_leader(&self, term: Term, context: &Context<'_>) -> bool {
-        context.settings().sticky && term >= self.term() && self.has_recent_leader_contact(context)
+        context.settings().leader_stickiness && term >= self.term() && self.has_recent_leader_contact(context)
     }
 
     /// Whether the node has heard from a leader within the minimum election timeout. If the node is itself the leader, whether it

@@ -34,7 +34,7 @@ pub struct PendingRead {
 /// When a starting node must assume that it last heard from a leader. With leases, a restarted node assumes
 /// that it has only just done so, because a lease that it supported before the crash may still be valid.
 pub(crate) fn assumed_leader_contact(recovery: &RecoveryInfo, context: &Context<'_>) -> Option<Time> {
-    let lease_may_be_valid = context.settings().reads == ReadMode::LeaderLease && recovery.starts > 0;
+    let lease_may_be_valid = context.settings().reads == ReadMode::Lease && recovery.starts > 0;
     lease_may_be_valid.then(|| context.monotonic_time())
 }
 
@@ -50,7 +50,7 @@ impl RaftNode {
         let (heartbeat_round, confirmation) = (leader.round, None);
         let read = PendingRead { client, sequence, key, read_index, heartbeat_round, confirmation };
         // Pothole: a deposed leader answers from a store that lacks its successor's writes.
-        if context.settings().potholes.read_without_asking {
+        if context.settings().potholes.unconfirmed_reads {
             return self.answer_read(read, context);
         }
         if Self::has_valid_lease(leader, committed, context) {
@@ -68,7 +68,7 @@ impl RaftNode {
 
     /// Whether the leader has a valid lease, so that no other leader can have been elected.
     fn has_valid_lease(leader: &LeaderState, commit_index: LogIndex, context: &mut Context<'_>) -> bool {
-        let uses_leases = context.settings().reads == ReadMode::LeaderLease;
+        let uses_leases = context.settings().reads == ReadMode::Lease;
         if !uses_leases || leader.lease_given_away || commit_index < leader.start {
             return false;
         }
@@ -104,7 +104,7 @@ impl RaftNode {
         let Role::Leader(leader) = &mut self.role else { return };
         leader.rounds.drain(..leader.rounds.partition_point(|(round, _)| *round < confirmed));
         if let Some((round, sent)) = leader.rounds.front().copied()
-            && context.settings().reads == ReadMode::LeaderLease
+            && context.settings().reads == ReadMode::Lease
             && round == confirmed
             && !leader.lease_given_away
         {

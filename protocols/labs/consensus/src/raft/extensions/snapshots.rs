@@ -16,7 +16,7 @@ impl RaftNode {
     /// Takes a snapshot and compacts the log once `snapshot_every` entries have been applied since the last snapshot (§7). The
     /// last `trailing` applied entries stay in the log, so that slightly lagging followers do not need the snapshot.
     pub(crate) fn compact_log_if_due(&mut self, context: &mut Context<'_>) {
-        let (every, trailing) = (context.settings().snapshot_every, context.settings().trailing);
+        let (every, trailing) = (context.settings().snapshot_every, context.settings().trailing_logs);
         if every == 0 || self.last_applied.0 - self.durable_state.snapshot_index().0 < every {
             return;
         }

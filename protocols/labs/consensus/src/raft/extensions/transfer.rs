@@ -19,19 +19,21 @@ pub struct LeadershipTransfer {
 }
 
 impl RaftNode {
-    /// Starts a transfer, or says why it cannot. The reasons are part of a run's hash, so do not reword them.
+    /// Starts a transfer, or says why it cannot.
     pub(crate) fn transfer_leadership(&mut self, to: ActorId, context: &mut Context<'_>) -> AdminResult {
         let voter = self.configuration().is_voter(to);
-        let Role::Leader(leader) = &mut self.role else { return Err("it does not lead".to_owned()) };
+        let Role::Leader(leader) = &mut self.role else {
+            return Err("it is not the leader itself".to_owned());
+        };
         if to == self.id {
-            return Err("it leads already".to_owned());
+            return Err(format!("{to} is already the leader"));
         }
         if !voter {
-            return Err("it is not a member".to_owned());
+            return Err(format!("{to} is not a member"));
         }
         leader.transfer = Some(LeadershipTransfer { to, told: false });
         context.report_fact(Fact::Transferring { to });
-        context.set_timer(Timer::TransferTimeout, context.settings().election_max);
+        context.set_timer(Timer::Transfer, context.settings().election_max);
         self.send_heartbeats(context);
         self.send_timeout_now_if_ready(context);
         Ok(())

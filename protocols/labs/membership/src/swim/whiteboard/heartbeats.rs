@@ -72,7 +72,7 @@ impl<'a> Watch<'a> {
 
         let mut heard = past.messages(period);
         heard.retain(|(message, kind)| {
-            *kind == "beat" && message.to == observer && message.end == MessageOutcome::Delivered
+            *kind == "heartbeat" && message.to == observer && message.end == MessageOutcome::Delivered
         });
         let arrivals_from = |member: ActorId| {
             heard.iter().filter(move |(message, _)| message.from == member).map(|(message, _)| message.ended)
@@ -123,7 +123,7 @@ impl<'a> Watch<'a> {
     fn add_network_lane(&self, lanes: &mut Swimlanes) {
         let mut sent = self.past.messages_with_ids(self.period);
         sent.retain(|(_, message, kind)| {
-            *kind == "beat" && message.from == self.member && message.to == self.observer
+            *kind == "heartbeat" && message.from == self.member && message.to == self.observer
         });
         let longest_delay = self.settings.latency_max + self.settings.period;
         let fate = |message: &MessageArrow| match message.end {
@@ -166,7 +166,7 @@ impl<'a> Watch<'a> {
         let mut lane = Lane::new(heading.selecting(self.observer));
         let ticks = self.arrivals.iter().rev().take(MAX_TICKS);
         lane.points.extend(ticks.map(|at| (*at, tick("A heartbeat arrives"))));
-        if self.settings.detector != FailureDetector::FixedTimeout {
+        if self.settings.detector != FailureDetector::Timeout {
             return lane;
         }
 
@@ -180,7 +180,7 @@ impl<'a> Watch<'a> {
             silences.extend(self.arrivals.first().map(|first| (*first, *first)));
         }
 
-        let timeout = self.settings.silence;
+        let timeout = self.settings.heartbeat_timeout;
         for (start, end) in silences {
             let outcome = if end.since(start) > timeout { "expired" } else { "unexpired" };
             let mut item = DiagramItem::new(&format!("timeout {timeout}"), ItemStyle::SeriesColour(0))
@@ -199,15 +199,16 @@ impl<'a> Watch<'a> {
 
     fn timeout_handle(&self, start: Time) -> Handle {
         let period = self.settings.period;
-        let longest = self.period.1.since(start).max(self.settings.silence).max(period).min(MAX_TIMEOUT);
+        let longest =
+            self.period.1.since(start).max(self.settings.heartbeat_timeout).max(period).min(MAX_TIMEOUT);
         Handle {
             id: "timeout".to_owned(),
             name: "Heartbeat timeout".to_owned(),
             unit: HandleUnit::Nanoseconds,
-            value: self.settings.silence.0.cast_signed(),
+            value: self.settings.heartbeat_timeout.0.cast_signed(),
             range: period.0.cast_signed()..=longest.0.cast_signed(),
             step: (period.0 / 2).cast_signed(),
-            edit: HandleEdit::Setting("silence"),
+            edit: HandleEdit::Setting("heartbeat_timeout"),
         }
     }
 
@@ -224,7 +225,7 @@ impl<'a> Watch<'a> {
         {
             let is_open = burials.last().is_some_and(|(_, end)| *end == now);
             match fact {
-                Fact::Buries { about, .. } | Fact::HearsDead { about, .. } if *about == self.member => {
+                Fact::DeclaresDead { about, .. } | Fact::HearsDead { about, .. } if *about == self.member => {
                     burials.push((Some(at), now));
                 }
                 Fact::Returns { about, .. } if *about == self.member && burials.is_empty() => {

@@ -17,7 +17,7 @@ fn first_indirect_probe(settings: &Settings, past: &TraceSoFar<'_>, target: &str
     let (timed_out, prober, timeout_event, about) = past
         .facts_with_events::<Fact>((start, past.now()))
         .find_map(|(at, member, event, fact)| match fact {
-            Fact::AsksOthers { about } if target == "any" || about.to_string() == target => {
+            Fact::ProbesIndirectly { about } if target == "any" || about.to_string() == target => {
                 Some((at, member, event, *about))
             }
             _ => None,
@@ -37,10 +37,10 @@ fn first_indirect_probe(settings: &Settings, past: &TraceSoFar<'_>, target: &str
             past.message_handled_in(message.sent_by).is_some_and(|cause| probe_messages.contains(&cause));
         let (label, style) = match kind {
             "ping" if message.sent_by == ping_event => ("direct ping", ItemStyle::SeriesColour(0)),
-            "ask" if message.sent_by == timeout_event => ("ping it for me", ItemStyle::InTransition),
+            "ping-req" if message.sent_by == timeout_event => ("ping it for me", ItemStyle::InTransition),
             "ping" if is_response => ("indirect ping", ItemStyle::SeriesColour(0)),
             "ack" if is_response => ("ack", ALIVE_STYLE),
-            "reached" if is_response => ("relayed ack", ALIVE_STYLE),
+            "indirect-ack" if is_response => ("relayed ack", ALIVE_STYLE),
             _ => continue,
         };
         probe_messages.push(id);

@@ -44,10 +44,8 @@ struct Labeller<'a> {
 
 /// The colour of the write at a log position. A chain keeps colour for what is dirty.
 pub(super) fn write_style(settings: &Settings, position: u64) -> ItemStyle {
-    match settings.copies {
-        Topology::PrimaryBackup if position > 1 && !settings.load => {
-            ItemStyle::series_colour_for(position - 2)
-        }
+    match settings.topology {
+        Topology::Primary if position > 1 && !settings.load => ItemStyle::series_colour_for(position - 2),
         _ => Plain,
     }
 }
@@ -168,15 +166,15 @@ impl<'a> Labeller<'a> {
     ) -> Option<Exchange> {
         let (purpose, mut item) = match kind {
             "updates" => (Purpose::Replication, self.replicated_write(&message)),
-            "has" => (Purpose::Acknowledgement, DiagramItem::new("ack", Plain)),
+            "ack" => (Purpose::Acknowledgement, DiagramItem::new("ack", Plain)),
             _ if self.settings.load => return None,
-            "copy" if message.end == MessageOutcome::Delivered => {
+            "snapshot" if message.end == MessageOutcome::Delivered => {
                 (Purpose::Replication, DiagramItem::new("whole log", Plain))
             }
             "put" => (Purpose::Write, self.request(&message, "write")),
             "get" => (Purpose::Read, self.request(&message, "read")),
             "reply" => (response_purpose(message.to, shown)?, self.response(&message)),
-            "which" => (Purpose::VersionQuery, DiagramItem::new("version query", InTransition)),
+            "version-query" => (Purpose::VersionQuery, DiagramItem::new("version query", InTransition)),
             "committed" => (Purpose::VersionResponse, self.committed_version(&message)),
             "members" => (Purpose::Promotion, self.promotion(&message)?),
             _ => return None,
@@ -200,8 +198,8 @@ impl<'a> Labeller<'a> {
         }
 
         let mut facts = self.facts_of(message.from, self.cause_of(message));
-        match facts.find(|(_, fact)| matches!(fact, Fact::Takes { .. } | Fact::Copied { .. })) {
-            Some((_, Fact::Takes { id, text, .. })) => {
+        match facts.find(|(_, fact)| matches!(fact, Fact::Appended { .. } | Fact::Copied { .. })) {
+            Some((_, Fact::Appended { id, text, .. })) => {
                 DiagramItem::new(text, write_style(self.settings, id.place))
             }
             _ => generic,
@@ -210,7 +208,7 @@ impl<'a> Labeller<'a> {
 
     fn request(&self, message: &MessageArrow, fallback: &str) -> DiagramItem {
         let text = self.facts_of(message.from, self.cause_of(message)).find_map(|(_, fact)| match fact {
-            Fact::Asked { text, .. } | Fact::Retried { text, .. } => Some(&**text),
+            Fact::RequestSent { text, .. } | Fact::Retried { text, .. } => Some(&**text),
             _ => None,
         });
         DiagramItem::new(text.unwrap_or(fallback), Plain)
@@ -221,7 +219,7 @@ impl<'a> Labeller<'a> {
         let facts = self.facts_of(message.to, message.end_event);
         let mut on_arrival = facts.take_while(|(event, _)| is_delivered && *event == message.end_event);
         let answered = on_arrival.find_map(|(event, fact)| match fact {
-            Fact::Answered { answer, .. } => {
+            Fact::ResponseReceived { answer, .. } => {
                 let style = if self.wrong_read == Some(event) { Violation } else { Plain };
                 Some(DiagramItem::new(answer, style).for_event(event))
             }
@@ -240,7 +238,7 @@ impl<'a> Labeller<'a> {
         });
 
         let text = since_snapshot.find_map(|fact| match fact {
-            Fact::Takes { id, text, .. } if Some(id.place) == position => {
+            Fact::Appended { id, text, .. } if Some(id.place) == position => {
                 Some(format!("{text} is committed"))
             }
             _ => None,

@@ -28,7 +28,7 @@ pub(super) fn panel(
     config: &ChainConfig,
     lost: LostAckedWrite<'_>,
 ) -> Panel {
-    let is_chain = cluster.settings.copies == Topology::Chain;
+    let is_chain = cluster.settings.topology == Topology::Chain;
     let picture = Picture { cluster, past, config, lost, is_chain };
     let mut graph = Graph { layout: GraphLayout::FixedGrid, cards: picture.cards(), edges: Vec::new() };
 
@@ -109,7 +109,7 @@ impl Picture<'_> {
     }
 
     fn replica_card(&self, id: ActorId) -> GraphCard {
-        let role = self.config.role_of(id, self.cluster.settings.copies);
+        let role = self.config.role_of(id, self.cluster.settings.topology);
         let state = self.cluster.actor_state(id);
         let acts_as_leader = matches!(state, Some(Actor::Server(server)) if server.role().is_leader());
         let name = role.display_name();
@@ -178,7 +178,7 @@ impl Picture<'_> {
         let now = self.past.now();
         let period = (Time(now.0.saturating_sub(GHOST_DURATION.0)), now);
         self.past.facts::<Fact>(period).rev().find_map(|(_, actor, fact)| match fact {
-            Fact::Takes { id, text, .. } if actor == replica && log.write_id_at(id.place) != Some(*id) => {
+            Fact::Appended { id, text, .. } if actor == replica && log.write_id_at(id.place) != Some(*id) => {
                 let ghost = DiagramItem::new(text, ItemStyle::Pending).struck_out().with_words("discarded");
                 Some(ghost.tooltip(&format!("{replica} has discarded this write.")))
             }
@@ -189,7 +189,7 @@ impl Picture<'_> {
     /// Joins each replica to the one that it replicates from by a plain line, unless a message already joins them.
     fn add_idle_links(&self, graph: &mut Graph) {
         for member in self.config.members.iter() {
-            let upstream = self.config.upstream_of(*member, self.cluster.settings.copies);
+            let upstream = self.config.upstream_of(*member, self.cluster.settings.topology);
             let from = upstream.and_then(|upstream| exchanges::card_of(graph, upstream));
             let Some((from, to)) = from.zip(exchanges::card_of(graph, *member)) else { continue };
 

@@ -40,29 +40,32 @@ pub(crate) fn fresh_read_percent(trace: &Trace) -> f64 {
     let mut open_writes: SortedMap<ActorId, (usize, Option<Arc<str>>)> = SortedMap::new();
     let (mut fresh, mut reads) = (0u32, 0u32);
     for (position, record) in trace.facts.iter().enumerate() {
-        let Some(fact @ (Fact::Forgot { key, .. } | Fact::Asked { key, .. } | Fact::Answered { key, .. })) =
-            record.downcast::<Fact>()
+        let Some(
+            fact @ (Fact::Purged { key, .. }
+            | Fact::RequestSent { key, .. }
+            | Fact::ResponseReceived { key, .. }),
+        ) = record.downcast::<Fact>()
         else {
             continue;
         };
         let history = keys.entry(key.clone()).or_default();
         match fact {
-            Fact::Forgot { knew, .. } => history.purged.merge(knew),
-            Fact::Asked { reads: true, .. } => {
+            Fact::Purged { knew, .. } => history.purged.merge(knew),
+            Fact::RequestSent { reads: true, .. } => {
                 _ = open_reads.insert(record.actor, history.acknowledged.clone())
             }
-            Fact::Asked { value, .. } => {
+            Fact::RequestSent { value, .. } => {
                 history.writes.entry(value.clone()).or_default().unacknowledged += 1;
                 open_writes.insert(record.actor, (position, value.clone()));
             }
-            Fact::Answered { learned: Wrote(dot), .. } => {
+            Fact::ResponseReceived { learned: Wrote(dot), .. } => {
                 let Some((start, value)) = open_writes.remove(&record.actor) else { continue };
                 history.acknowledged.clock.insert(*dot);
                 history.acknowledged.last_start = history.acknowledged.last_start.max(start);
                 let writes = history.writes.entry(value).or_default();
                 *writes = Writes { unacknowledged: writes.unacknowledged - 1, last_end: position };
             }
-            Fact::Answered { learned: Saw(clock, values), .. } => {
+            Fact::ResponseReceived { learned: Saw(clock, values), .. } => {
                 let Some(expected) = open_reads.remove(&record.actor) else { continue };
                 let is_fresh = if trace.annotation::<SingleWinner>(record.event).is_some() {
                     // A value is stale if every write of it ended before one of the expected writes began.

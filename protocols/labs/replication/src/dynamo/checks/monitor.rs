@@ -145,13 +145,13 @@ impl sim::Monitor<DynamoLab> for Monitor {
         let mut guarantees = QuorumGuarantees::from_settings(settings);
         guarantees.overlaps &= timely;
         Self {
-            ring: ring_from_members(&merged_membership, settings.points),
+            ring: ring_from_members(&merged_membership, settings.vnodes),
             merged_membership,
             replication_factor: settings.n,
-            tokens_per_node: settings.points,
+            tokens_per_node: settings.vnodes,
             guarantees,
             uses_last_write_wins: !settings.keeps_concurrent_writes(),
-            reads_return_only_newest_sibling: settings.conflicts == ConflictResolution::ReadNewestSibling,
+            reads_return_only_newest_sibling: settings.conflicts == ConflictResolution::Newest,
             guarantees_permanent_deletions: settings.guarantees_no_resurrection(),
             is_fault_free: true,
             convergence_time_bound: (settings.guarantees_convergence() && timely)
@@ -218,17 +218,17 @@ impl Monitor {
 
     fn on_client_fact(&mut self, started_at: Time, client: ActorId, fact: &Fact, report: &mut MonitorReport) {
         match fact {
-            Fact::Asked { key, reads: true, .. } => {
+            Fact::RequestSent { key, reads: true, .. } => {
                 let history = self.key_history_mut(key);
                 let writes_acked_before_read = history.acked_writes.clone();
                 let writes_seen_by_earlier_reads = history.writes_seen_by_reads.clone();
                 let read = PendingRead { started_at, writes_acked_before_read, writes_seen_by_earlier_reads };
                 self.pending_reads.insert(client, (Arc::clone(key), read));
             }
-            Fact::Asked { key, value, .. } => {
+            Fact::RequestSent { key, value, .. } => {
                 self.key_history_mut(key).overwritten_values.on_write_requested(client, value.as_ref())
             }
-            Fact::Answered { key, learned, promised, text, .. } => {
+            Fact::ResponseReceived { key, learned, promised, text, .. } => {
                 self.guarantees.intersect_with(*promised);
                 match learned {
                     Wrote(dot) => {
@@ -246,7 +246,7 @@ impl Monitor {
         let history = self.key_history_mut(key);
         history.overwritten_values.on_write_acked(client, dot, at);
         history.acked_writes.insert(dot);
-        report.violation_if(history.blindly_overwritten_writes.contains(dot), AckedWriteSurvives, || {
+        report.violation_if(history.blindly_overwritten_writes.contains(dot), Durability, || {
             let write = describe_write(dot, key);
             format!("{client} got an acknowledgement for {write}, but a concurrent write has overwritten it")
         });
@@ -266,18 +266,18 @@ impl Monitor {
             format!("{client} read key “{key}” and missed write {dot}{request}, which {reason} ({covered})")
         };
         if let Some(dot) = first_missed(&asked.writes_acked_before_read) {
-            report.goal_reached(SometimesStaleRead);
+            report.goal_reached(StaleRead);
             let sentence = || describe_miss(dot, "was acknowledged before the read began");
-            report.violation_if(self.guarantees.fresh, FreshReadsDespiteFaults, sentence);
+            report.violation_if(self.guarantees.fresh, FreshReads, sentence);
             report.concerns(&(client, dot, request_of(dot)));
             let quorums_overlap = self.guarantees.overlaps && self.is_fault_free;
-            report.violation_if(quorums_overlap, FaultFreeReadsFresh, sentence);
+            report.violation_if(quorums_overlap, FreshReadsWithoutFaults, sentence);
             report.concerns(&(client, dot, request_of(dot)));
         }
         if self.guarantees.forward
             && let Some(dot) = first_missed(&asked.writes_seen_by_earlier_reads)
         {
-            report.violation(MonotonicReads, describe_miss(dot, "an earlier read had returned"));
+            report.violation(MonotonicQuorumReads, describe_miss(dot, "an earlier read had returned"));
             report.concerns(&(client, dot, request_of(dot)));
         }
         self.key_history_mut(key).writes_seen_by_reads.merge(clock);
@@ -318,7 +318,7 @@ impl Monitor {
             "{reader} read {value} from key “{key}”, although {writer} had {did} that value with write {dot}, which \
                      was acknowledged at {acked_at}{cause}"
         );
-        report.violation(NoReadOfOverwrittenValue, sentence);
+        report.violation(NoResurrectedReads, sentence);
         report.concerns(&(reader, value, writer, dot, history.latest_ack_of(dot)));
     }
 
@@ -334,12 +334,12 @@ impl Monitor {
         match fact {
             Fact::Joined { .. } | Fact::Left { .. } => {
                 let joins = matches!(fact, Fact::Joined { .. });
-                report.goal_reached(if joins { SometimesNodeJoin } else { SometimesNodeLeave });
+                report.goal_reached(if joins { NodeJoinsRing } else { NodeLeavesRing });
                 if let Some(node) = node {
                     self.on_membership_view(at, id, node.members());
                 }
             }
-            Fact::Made { .. } => self.on_version_created(at, fact, report),
+            Fact::VersionCreated { .. } => self.on_version_created(at, fact, report),
             // `node` is the state after the event. If the entry has gone already, a later fact of this event says why.
             Fact::Stored { key, .. } if node.is_some_and(|it| !it.durable().entries.contains_key(key)) => {}
             Fact::Hinted { key, owner, .. }
@@ -348,15 +348,15 @@ impl Monitor {
                 self.on_stored_versions_changed(at, key, node, report)
             }
             Fact::Delivered { key, moved, .. } => {
-                report.goal_reached_if(!moved, SometimesHintDelivery);
+                report.goal_reached_if(!moved, HintDelivered);
                 self.on_stored_versions_changed(at, key, node, report);
             }
             Fact::HandedOver { key } => {
-                report.goal_reached(SometimesKeyHandoff);
+                report.goal_reached(KeyMovesToNewReplicas);
                 self.replica_state_mut(id, key).writes_seen_since_restart = VectorClock::new();
                 self.on_stored_versions_changed(at, key, node, report);
             }
-            Fact::Forgot { key, knew } => {
+            Fact::Purged { key, knew } => {
                 let held = self.replica_state_mut(id, key);
                 let deletions = [&held.stored_version_dots[..], &held.hint_dots].concat();
                 let history = self.key_history_mut(key);
@@ -368,7 +368,7 @@ impl Monitor {
             }
             Fact::Acknowledged { key, by, .. } | Fact::Read { key, by, .. } => {
                 let owners = self.ring.replicas_at(key_ring_position(key), self.replication_factor);
-                report.goal_reached_if(by.iter().any(|it| !owners.contains(it)), SometimesFallbackInQuorum);
+                report.goal_reached_if(by.iter().any(|it| !owners.contains(it)), FallbackCounted);
             }
             _ => {}
         }
@@ -393,10 +393,10 @@ impl Monitor {
 
     /// Records a new version, and reports a violation if it supersedes an acknowledged write that its client had not read.
     fn on_version_created(&mut self, at: Time, fact: &Fact, report: &mut MonitorReport) {
-        let &Fact::Made { ref key, dot, ref read, ref past, .. } = fact else { return };
+        let &Fact::VersionCreated { ref key, dot, ref read, ref past, .. } = fact else { return };
         let by_timestamp = self.uses_last_write_wins;
         let history = self.key_history_mut(key);
-        report.goal_reached_if(history.writes_executed_by_coordinators.contains(dot), SometimesDuplicatePut);
+        report.goal_reached_if(history.writes_executed_by_coordinators.contains(dot), WriteExecutedTwice);
         history.writes_executed_by_coordinators.insert(dot);
         if by_timestamp {
             history.attempt_time_range_by_write.entry(dot).or_insert((at, at)).1 = at;
@@ -411,7 +411,7 @@ impl Monitor {
                 "write {dot} to key “{key}” overwrites the acknowledged write {lost}{request}, which its \
                      client had never read"
             );
-            report.violation(AckedWriteSurvives, sentence);
+            report.violation(Durability, sentence);
             // The new version's value is left out, because a story would mistake it for the lost write.
             report.concerns(&(lost, ack, dot));
         }
@@ -434,7 +434,7 @@ impl Monitor {
             hinted_current.extend(entry.dots());
         }
         if current.len() > 1 {
-            report.goal_reached(SometimesSiblings);
+            report.goal_reached(ConcurrentWritesCreateSiblings);
             if self.reads_return_only_newest_sibling {
                 self.check_read_hides_later_write(key, &entry, report);
             }
@@ -453,7 +453,7 @@ impl Monitor {
                 "the old version “{version}” ({}) has reappeared on {id}, which had already seen it overwritten or deleted{cause}",
                 describe_write(version.dot, key)
             );
-            report.violation(NoResurrectedVersion, sentence);
+            report.violation(NoResurrection, sentence);
             report.concerns(&(id, version.dot, &version.value));
         }
         let dropped_writes = !seen.dominates(&held.stored_clock) || !hinted.dominates(&held.hints_clock);
@@ -481,7 +481,7 @@ impl Monitor {
         let sentence = format!(
             "{write} was acknowledged, but reads return “{newest}”, an earlier write with a higher timestamp"
         );
-        report.violation(AckedWriteSurvives, sentence);
+        report.violation(Durability, sentence);
         report.concerns(&(dot, self.key_history_mut(key).latest_ack_of(dot), newest.dot));
     }
 
@@ -493,7 +493,7 @@ impl Monitor {
             let before = std::mem::take(self.replica_state_mut(id, &key)).stored_clock;
             self.on_stored_versions_changed(at, &key, Some(node), report);
             let lost_writes = !self.replica_state_mut(id, &key).stored_clock.dominates(&before);
-            report.goal_reached_if(lost_writes, SometimesUnsyncedWriteLoss);
+            report.goal_reached_if(lost_writes, UnsyncedWriteLost);
             self.check_durability(&key, report);
         }
         self.on_membership_view(at, id, node.members());
@@ -520,7 +520,7 @@ impl Monitor {
         missing.rotate_left(latest.unwrap_or(0));
         for dot in missing.into_iter().filter(|dot| !history.purged_writes.contains(*dot)) {
             let replaced = by_timestamp && times.get(&dot).is_some_and(|(first, _)| newest >= *first);
-            report.violation_if(!replaced, AckedWriteSurvives, || {
+            report.violation_if(!replaced, Durability, || {
                 let write = match history.latest_ack_of(dot) {
                     Some((client, (_, request))) => format!("{client}'s “{request}” (version {dot})"),
                     None => describe_write(dot, key),
@@ -585,7 +585,7 @@ impl Monitor {
                 let write = describe_write(dot, &key);
                 let sentence =
                     format!("replica {owner} still lacks {write}, {within} after all faults healed");
-                report.violation(ReplicasConverge, sentence);
+                report.violation(ReplicaConvergence, sentence);
                 // A dot is unique only within its key.
                 report.concerns(&(owner, &key, dot, history.latest_ack_of(dot)));
             }
@@ -673,7 +673,7 @@ mod tests {
         fn answered(&mut self, learned: ResponseVersionInfo) -> &mut Self {
             let promised = QuorumGuarantees::from_settings(&self.settings);
             let (text, answer, key): (Arc<str>, _, Key) = ("".into(), "".into(), "list".into());
-            self.fact(C1, Fact::Answered { text, answer, node: N1, key, learned, promised });
+            self.fact(C1, Fact::ResponseReceived { text, answer, node: N1, key, learned, promised });
             self
         }
 
@@ -684,7 +684,7 @@ mod tests {
         fn reads(&mut self, dots: &[Dot]) -> &mut Self {
             self.fact(
                 C1,
-                Fact::Asked { text: "".into(), node: N1, key: "list".into(), reads: true, value: None },
+                Fact::RequestSent { text: "".into(), node: N1, key: "list".into(), reads: true, value: None },
             );
             self.answered(ResponseVersionInfo::Saw(clock(dots), [].into()))
         }
@@ -707,10 +707,10 @@ mod tests {
         told.keeps(N2, version(dot(N2, 1), &[dot(N1, 1)], Some("tea"))).drops(N1, handed_over);
         assert!(told.broken().is_empty(), "tea was written by one who had read milk");
         told.drops(N2, handed_over);
-        assert_eq!(told.broken(), [Invariant::AckedWriteSurvives.name()]);
+        assert_eq!(told.broken(), [Invariant::Durability.name()]);
         let mut never = Harness::with(&[]);
         never.acknowledged(dot(N1, 1));
-        assert_eq!(never.broken(), [Invariant::AckedWriteSurvives.name()]);
+        assert_eq!(never.broken(), [Invariant::Durability.name()]);
     }
 
     #[test]
@@ -718,18 +718,18 @@ mod tests {
         let made = |told: &mut Harness| {
             let (read, past) = (VectorClock::new(), clock(&[dot(N1, 1)]));
             let (key, text) = ("list".into(), "tea".into());
-            told.fact(N1, Fact::Made { key, text, dot: dot(N1, 2), read, past, timestamp: None });
+            told.fact(N1, Fact::VersionCreated { key, text, dot: dot(N1, 2), read, past, timestamp: None });
         };
         let mut told = Harness::with(&[]);
         told.keeps(N1, version(dot(N1, 1), &[], Some("milk"))).acknowledged(dot(N1, 1));
         made(&mut told);
-        assert_eq!(told.broken(), [Invariant::AckedWriteSurvives.name()]);
+        assert_eq!(told.broken(), [Invariant::Durability.name()]);
         let mut later = Harness::with(&[]);
         later.keeps(N1, version(dot(N1, 1), &[], Some("milk")));
         made(&mut later);
         assert!(later.broken().is_empty());
         later.acknowledged(dot(N1, 1));
-        assert_eq!(later.broken(), [Invariant::AckedWriteSurvives.name()]);
+        assert_eq!(later.broken(), [Invariant::Durability.name()]);
     }
 
     #[test]
@@ -741,7 +741,14 @@ mod tests {
                 let (read, past, key) = (VectorClock::new(), VectorClock::new(), "list".into());
                 told.fact(
                     N1,
-                    Fact::Made { key, text: "".into(), dot: dot(N1, count), read, past, timestamp: None },
+                    Fact::VersionCreated {
+                        key,
+                        text: "".into(),
+                        dot: dot(N1, count),
+                        read,
+                        past,
+                        timestamp: None,
+                    },
                 );
             }
             told.keeps(N1, version(dot(N1, 1), &[], Some("milk"))).acknowledged(dot(N1, 1));
@@ -749,7 +756,7 @@ mod tests {
             told.broken()
         };
         assert!(run(1, 2).is_empty());
-        assert_eq!(run(2, 1), [Invariant::AckedWriteSurvives.name()]);
+        assert_eq!(run(2, 1), [Invariant::Durability.name()]);
     }
 
     #[test]
@@ -759,11 +766,11 @@ mod tests {
         told.keeps(N1, milk.clone()).keeps(N1, gone.clone());
         assert!(told.broken().is_empty());
         told.keeps(N1, milk.clone());
-        assert_eq!(told.broken(), [Invariant::NoResurrectedVersion.name()]);
+        assert_eq!(told.broken(), [Invariant::NoResurrection.name()]);
         let mut forgot = Harness::with(&[]);
-        let forgets = |key| Fact::Forgot { key, knew: clock(&[dot(N1, 1), dot(N1, 2)]) };
+        let forgets = |key| Fact::Purged { key, knew: clock(&[dot(N1, 1), dot(N1, 2)]) };
         forgot.keeps(N1, milk.clone()).drops(N1, forgets).keeps(N1, milk.clone());
-        assert_eq!(forgot.broken(), [Invariant::NoResurrectedVersion.name()]);
+        assert_eq!(forgot.broken(), [Invariant::NoResurrection.name()]);
         let mut gave = Harness::with(&[]);
         gave.keeps(N1, gone.clone()).drops(N1, handed_over).keeps(N1, milk.clone());
         assert!(gave.broken().is_empty(), "whoever handed a key over knows nothing of it");
@@ -796,13 +803,13 @@ mod tests {
             told
         };
         assert!(run(true, false).broken().is_empty());
-        assert_eq!(run(false, false).broken(), [Invariant::ReplicasConverge.name()]);
+        assert_eq!(run(false, false).broken(), [Invariant::ReplicaConvergence.name()]);
         let mut healed = run(false, true);
         assert!(healed.broken().is_empty());
         healed.tell(N1, &MonitorEvent::Healed);
         healed.now = healed.now + healed.watch.convergence_time_bound.unwrap() + Span::millis(1);
         healed.reads(&[dot(N1, 1)]);
-        assert_eq!(healed.broken(), [Invariant::ReplicasConverge.name()]);
+        assert_eq!(healed.broken(), [Invariant::ReplicaConvergence.name()]);
     }
 
     #[test]
@@ -817,15 +824,15 @@ mod tests {
             assert!(told.broken().is_empty(), "more than that is no less");
             told.reads(&[]).broken()
         };
-        assert_eq!(run(&[], false), [Invariant::FaultFreeReadsFresh.name()]);
+        assert_eq!(run(&[], false), [Invariant::FreshReadsWithoutFaults.name()]);
         assert!(run(&[], true).is_empty());
         assert!(run(&["r=1"], false).is_empty());
-        assert_eq!(run(&["quorum=strict"], true), [Invariant::FreshReadsDespiteFaults.name()]);
+        assert_eq!(run(&["quorum=strict"], true), [Invariant::FreshReads.name()]);
         assert_eq!(
             run(&["quorum=strict"], false),
-            [Invariant::FaultFreeReadsFresh.name(), Invariant::FreshReadsDespiteFaults.name()]
+            [Invariant::FreshReadsWithoutFaults.name(), Invariant::FreshReads.name()]
         );
-        assert_eq!(run(&["weak_quorum=on"], true), [Invariant::FreshReadsDespiteFaults.name()]);
+        assert_eq!(run(&["weak_quorum=on"], true), [Invariant::FreshReads.name()]);
     }
 
     #[test]
@@ -836,7 +843,7 @@ mod tests {
             told.reads(&[dot(N1, 1)]).reads(&[]).broken()
         };
         assert!(run(&["quorum=strict"]).is_empty(), "nobody had heard ok");
-        assert_eq!(run(&["quorum=strict", "read_repair=before"]), [Invariant::MonotonicReads.name()]);
+        assert_eq!(run(&["quorum=strict", "read_repair=before"]), [Invariant::MonotonicQuorumReads.name()]);
     }
 
     #[test]

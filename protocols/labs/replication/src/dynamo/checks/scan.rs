@@ -8,7 +8,7 @@ use sim::prelude::*;
 pub(crate) fn find_violations(cluster: &Cluster<'_, DynamoLab>) -> Vec<(Invariant, String)> {
     // If timestamps resolve conflicts or deletions leave no tombstone, an acknowledged write may legitimately be gone.
     let settings = cluster.settings;
-    let siblings = settings.conflicts == ConflictResolution::KeepSiblings || settings.potholes.newest_wins;
+    let siblings = settings.conflicts == ConflictResolution::Siblings || settings.potholes.last_write_wins;
     if !siblings || settings.potholes.no_tombstones || !settings.guarantees_no_resurrection() {
         return Vec::new();
     }
@@ -25,7 +25,7 @@ pub(crate) fn find_violations(cluster: &Cluster<'_, DynamoLab>) -> Vec<(Invarian
             let Some(dot) = acknowledged.dots_missing_from(&held).next() else { continue };
             let write = format!("write {dot} to key “{key}”");
             let sentence = format!("{client} got an acknowledgement for {write}, but no node has that write");
-            violations.push((Invariant::AckedWriteSurvives, sentence));
+            violations.push((Invariant::Durability, sentence));
         }
     }
     violations

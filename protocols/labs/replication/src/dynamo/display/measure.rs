@@ -12,7 +12,7 @@ sim::measures! {
     let sibling_reads = trace.count_operations(|read| is_read(read) && has_siblings(read));
 
     /// Operations completed per second.
-    answered in "1/s" = answers.successes_per_second();
+    throughput in "1/s" = answers.successes_per_second();
     /// The share of finished operations that succeeded.
     availability in "%" = answers.success_percent();
     /// The median latency of successful operations.

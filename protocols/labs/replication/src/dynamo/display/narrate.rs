@@ -151,7 +151,7 @@ pub(crate) fn gives_up(pending: &CoordinatedRequest) -> impl FnOnce() -> String 
 /// If `kept` lacks a version that vector clocks would have kept, says how the two are related, as a clause to append.
 fn describe_discarded_version(own: &VersionSet, incoming: &VersionSet, kept: &VersionSet) -> Option<String> {
     let mut siblings = own.clone();
-    siblings.merge(incoming, ConflictResolution::KeepSiblings);
+    siblings.merge(incoming, ConflictResolution::Siblings);
     let lost = siblings.versions().iter().find(|it| kept.dots().all(|dot| dot != it.dot))?;
     Some(match kept.dots().any(|dot| lost.past.contains(dot)) {
         true => format!(", although “{lost}” was written to replace it"),
@@ -170,7 +170,7 @@ pub(crate) fn merges(
     conflicts: ConflictResolution,
 ) -> impl FnOnce() -> String {
     move || {
-        let by_time = conflicts == ConflictResolution::LastWriteWins;
+        let by_time = conflicts == ConflictResolution::Cassandra;
         let describe = |entry: &VersionSet| match entry.newest_version() {
             Some(newest) if by_time => format!("{newest} (timestamp {})", newest.stamp),
             _ => format_versions(entry),

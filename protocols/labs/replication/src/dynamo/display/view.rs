@@ -62,7 +62,12 @@ fn describe_client(client: &Client<ClientState>, view: &mut ActorView) {
     client.fill_view(view, |request| request.label());
     for (key, clock) in client.memory.contexts.iter().take(MAX_SHOWN_KEYS) {
         let context = if clock.is_empty() { "empty".to_owned() } else { clock.to_string() };
-        view.add_field("knows", "causal context", format!("{context} for key “{key}”"), "answered");
+        view.add_field(
+            "context",
+            "causal context",
+            format!("{context} for key “{key}”"),
+            "response-received",
+        );
     }
 }
 
@@ -116,7 +121,7 @@ pub(crate) fn merged_membership_ring(cluster: &Cluster<'_, DynamoLab>) -> Ring {
     for view in nodes.filter_map(|(_, node, disk)| node.map(Node::members).or(disk.members.as_deref())) {
         members.merge(view);
     }
-    ring_from_members(&members, cluster.settings.points)
+    ring_from_members(&members, cluster.settings.vnodes)
 }
 
 fn versions_by_node_table(stores: &[NodeStorageView<'_>], ring: &Ring, copies: u16, keys: &[Key]) -> Table {

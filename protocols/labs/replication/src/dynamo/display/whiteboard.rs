@@ -37,7 +37,7 @@ struct DisplayedKey {
 }
 
 pub(crate) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> Whiteboard {
-    let has_background_load = cluster.settings.load != crate::dynamo::settings::Workload::ManualOnly;
+    let has_background_load = cluster.settings.load != crate::dynamo::settings::Workload::Off;
     let mut requests = RequestTimeline::new(past, has_background_load);
     let focus = focus_on_resurrected_key(past, &mut requests).unwrap_or_else(|| {
         let key = mark_lost_write(cluster, past, &mut requests)
@@ -75,7 +75,7 @@ pub(crate) fn draw(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>) -> W
         None => "responses",
     };
     let fourth = match cluster.settings.conflicts {
-        ConflictResolution::LastWriteWins => "timestamps",
+        ConflictResolution::Cassandra => "timestamps",
         _ if !has_background_load && version_graph::has_branched(&log) => "version-graph",
         _ => "quorums",
     };
@@ -116,7 +116,7 @@ fn preference_list_panel(cluster: &Cluster<'_, DynamoLab>, ring: &Ring, key: &Ke
         change,
     };
 
-    let initial = ring_from_members(&MembershipView::initial(settings.nodes), settings.points);
+    let initial = ring_from_members(&MembershipView::initial(settings.nodes), settings.vnodes);
     let removed = initial.tokens().iter().filter(|old| !ring.tokens().contains(old));
     let mut tokens =
         Vec::from_iter(ring.tokens().iter().map(|current| token(*current, TokenChange::Unchanged)));
@@ -174,7 +174,7 @@ fn violated_at(past: &TraceSoFar<'_>, invariant: Invariant) -> Option<Time> {
 }
 
 fn focus_on_resurrected_key(past: &TraceSoFar<'_>, requests: &mut RequestTimeline) -> Option<DisplayedKey> {
-    let at = violated_at(past, Invariant::NoResurrectedVersion)?;
+    let at = violated_at(past, Invariant::NoResurrection)?;
     past.facts::<Fact>((at, at)).find_map(|(_, node, fact)| {
         let Fact::Stored { key, text } = fact else { return None };
         requests.anomaly_caption = Some(format!(
@@ -192,21 +192,21 @@ fn mark_lost_write(
     past: &TraceSoFar<'_>,
     requests: &mut RequestTimeline,
 ) -> Option<Key> {
-    let until = violated_at(past, Invariant::AckedWriteSurvives)?;
+    let until = violated_at(past, Invariant::Durability)?;
     let conflicts = cluster.settings.conflicts;
     let mut facts =
         victim_first(past, past.facts::<Fact>((anomaly_search_period(past).0, until)).rev(), |fact| {
-            if let Fact::Answered { text, .. } = fact { Some(text) } else { None }
+            if let Fact::ResponseReceived { text, .. } = fact { Some(text) } else { None }
         });
     facts.find_map(|(at, client, fact)| {
-        let Fact::Answered { text, key, learned, .. } = fact else { return None };
+        let Fact::ResponseReceived { text, key, learned, .. } = fact else { return None };
         let ResponseVersionInfo::Wrote(dot) = *learned else { return None };
         let stores = view::node_storage_views(cluster);
         let mut entries = stores.iter().map(|it| it.durable.versions_including_hints(key, conflicts));
         if entries.any(|entry| entry.combined_clock().contains(dot)) {
             return None;
         }
-        let by_timestamp = conflicts == ConflictResolution::LastWriteWins;
+        let by_timestamp = conflicts == ConflictResolution::Cassandra;
         let reason = if by_timestamp { " Only the highest timestamp is kept." } else { "" };
         requests.anomaly_caption =
             Some(format!("Lost write: {client}'s “{text}” was acknowledged, but no replica has it.{reason}"));
@@ -219,7 +219,7 @@ fn mark_lost_write(
 /// node that holds a version.
 fn draw_versions_panel(cluster: &Cluster<'_, DynamoLab>, owners: &[ActorId], focus: &DisplayedKey) -> Panel {
     let (settings, key) = (cluster.settings, &focus.key);
-    let shows_timestamps = settings.conflicts != ConflictResolution::KeepSiblings;
+    let shows_timestamps = settings.conflicts != ConflictResolution::Siblings;
     let heading = if shows_timestamps { "value, timestamp" } else { "value, vector clock" };
     let (mut grid, stores) = (Grid::with_columns("", [heading]), view::node_storage_views(cluster));
     let others = stores.iter().map(|store| store.id).filter(|id| !owners.contains(id));

@@ -46,12 +46,12 @@ impl ReconstructedPartition {
 }
 
 fn reconstruct_partitions(trace: &Trace) -> BTreeMap<u16, ReconstructedPartition> {
-    use Fact::{Appended, Copied, Follows, Leads};
+    use Fact::{Appended, Follows, Leads, Replicated};
     let mut partitions: BTreeMap<u16, ReconstructedPartition> = BTreeMap::new();
     for (_, broker, fact) in trace.facts_of_type() {
         let number = match fact {
             Leads { partition, .. } | Follows { partition, .. } => partition,
-            Copied { partition, .. } | Appended { partition, .. } => partition,
+            Replicated { partition, .. } | Appended { partition, .. } => partition,
             _ => continue,
         };
         let partition = partitions.entry(*number).or_default();
@@ -65,7 +65,7 @@ fn reconstruct_partitions(trace: &Trace) -> BTreeMap<u16, ReconstructedPartition
             Appended { value, offset, .. } => {
                 partition.appended_records.push((replica.current_epoch, *offset, Value::Text(value.clone())))
             }
-            Copied { .. } => replica.log_source_epoch = replica.current_epoch,
+            Replicated { .. } => replica.log_source_epoch = replica.current_epoch,
             _ => {}
         }
     }

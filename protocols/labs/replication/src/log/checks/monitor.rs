@@ -153,7 +153,7 @@ impl Monitor {
             Fact::Leads { partition, epoch, watermark, .. } => {
                 let history = self.partitions.entry(*partition).or_default();
                 let lags = *watermark < history.committed_records.len();
-                report.goal_reached_if(lags, Invariant::SometimesWatermarkLag);
+                report.goal_reached_if(lags, Invariant::NewLeaderHighWatermarkLags);
                 if history.newest_leader.as_ref().is_none_or(|(_, newest, _)| newest < epoch) {
                     history.newest_leader = Some((actor, *epoch, log_of_partition(*partition)));
                     history.check_new_leader(*partition, report);
@@ -167,13 +167,13 @@ impl Monitor {
                     *known = log;
                 }
             }
-            Fact::Copied { partition: COORDINATOR_PARTITION, .. } | Fact::Decided { .. } => {
+            Fact::Replicated { partition: COORDINATOR_PARTITION, .. } | Fact::Decided { .. } => {
                 self.ack_checker.on_commit_decisions_stored(actor, &log_of_partition(COORDINATOR_PARTITION));
             }
-            Fact::Copied { partition, .. } => {
+            Fact::Replicated { partition, .. } => {
                 self.ack_checker.on_records_stored(actor, &log_of_partition(*partition), self.settings.batch);
             }
-            Fact::Asked { sends, .. } => {
+            Fact::RequestSent { sends, .. } => {
                 let is_plain_record = sends.is_some_and(|sent| sent.transaction.is_none());
                 let waits_for_all = !is_plain_record || self.settings.acks == Acks::All;
                 let required = if waits_for_all { self.settings.min_insync } else { 0 };
@@ -208,7 +208,7 @@ impl Monitor {
                 let history = self.partitions.entry(*partition).or_default();
                 history.processing_checker.on_offset_committed(*node, *offset);
             }
-            Fact::Done { value, partition, offset, from } => {
+            Fact::Processed { value, partition, offset, from } => {
                 let history = self.partitions.entry(*partition).or_default();
                 let was_read = |record: &Record| record.display_text() == *value;
                 history.check_read_committed(actor, (*partition, *offset), was_read, report);
@@ -216,7 +216,7 @@ impl Monitor {
                 let (position, records) = ((*partition, *from, *offset), &history.committed_records);
                 checker.on_record_processed(actor, value, position, visible, records, report);
             }
-            Fact::Answered { learned: Some(observed), node, text, answer } => {
+            Fact::ResponseReceived { learned: Some(observed), node, text, answer } => {
                 let ObservedRecord { partition, offset, producer_and_request: key, .. } = *observed;
                 let history = self.partitions.entry(partition).or_default();
                 if observed.is_produce_ack {
@@ -235,16 +235,16 @@ impl Monitor {
                 let (log, transactions) = (log_of_partition(*partition), &mut self.transactions);
                 history.check_committed_prefix(*partition, actor, &log, *offset, transactions, report);
             }
-            Fact::Cut { partition, end, .. } => {
-                report.goal_reached(Invariant::SometimesLogTruncation);
+            Fact::Truncated { partition, end, .. } => {
+                report.goal_reached(Invariant::LogTruncated);
                 let history = self.partitions.entry(*partition).or_default();
                 let compared_end = history.compared_end_offset_by_broker.entry(actor);
                 compared_end.and_modify(|verified| *verified = *end.min(verified));
             }
             Fact::InSync { partition, in_sync } => {
                 let (history, now) = (self.partitions.entry(*partition).or_default(), in_sync.len() as u64);
-                report.goal_reached_if(now == 1, Invariant::SometimesSingleMemberIsr);
-                report.goal_reached_if(now > history.isr_size, Invariant::SometimesFollowerRejoinsIsr);
+                report.goal_reached_if(now == 1, Invariant::OnlyOneReplicaInSync);
+                report.goal_reached_if(now > history.isr_size, Invariant::FollowerBackInSync);
                 history.isr_size = now;
             }
             _ => {}
@@ -266,7 +266,7 @@ impl PartitionHistory {
              {leader}, the leader in epoch {epoch}, is missing that record{}",
             total.unwrap_or_default()
         );
-        report.violation(Invariant::AckedRecordSurvives, sentence);
+        report.violation(Invariant::Durability, sentence);
         report.concerns(&(request, leader, client, RecordPosition { partition, offset: *offset }));
     }
 
@@ -283,7 +283,7 @@ impl PartitionHistory {
         self.acked_records.push((offset, request_key, request.clone()));
         let Some((leader, epoch, log)) = &self.newest_leader else { return };
         let (producer, is_lost) = (request_key.0, log.get(offset).is_none_or(|it| it.by != request_key));
-        report.violation_if(is_lost, Invariant::AckedRecordSurvives, || {
+        report.violation_if(is_lost, Invariant::Durability, || {
             format!(
                 "{broker} acknowledged {producer}'s “{request}” at offset {offset} of partition p{partition}, but \
                  {leader}, the leader in epoch {epoch}, is missing that record"
@@ -380,7 +380,7 @@ impl PartitionHistory {
                         "at offset {offset} of partition p{partition}, broker {broker} has committed {kind} {new}, \
                                              but {old} was already committed there"
                     );
-                    report.violation(Invariant::CommittedLogsAgree, sentence);
+                    report.violation(Invariant::LogMatching, sentence);
                     let both = [record, known].map(|it| (it.display_text(), LeaderEpoch { epoch: it.epoch }));
                     let displaced = RecordEpoch(known.epoch);
                     report.concerns(&(broker, both, RecordPosition { partition, offset }, displaced));
@@ -410,7 +410,7 @@ impl PartitionHistory {
                 false => format!("{place} after a record that was sent later"),
             };
             let sentence = format!("{client} sent {value} once, but it appears {how}");
-            report.violation(Invariant::RecordsAppendedOnce, sentence);
+            report.violation(Invariant::IdempotentWrites, sentence);
             report.concerns(&(client, value, RecordPosition { partition, offset }));
         }
         self.last_committed_request_ids.insert(producer, number);
@@ -422,7 +422,7 @@ impl PartitionHistory {
             for (part, at) in &open {
                 self.is_offset_visible.set(*at, committed);
                 let Some(transaction) = transactions.transaction_id_by_record.remove(part) else { continue };
-                report.goal_reached_if(!committed, Invariant::SometimesTransactionAbort);
+                report.goal_reached_if(!committed, Invariant::TransactionAborted);
                 self.last_transaction_by_producer.insert(producer, transaction);
                 let (key, observer) = ((producer, transaction), format!("partition p{partition}"));
                 let value = self.committed_records.get(*at).map(|it| &it.content);
@@ -439,7 +439,7 @@ impl PartitionHistory {
                      transaction had ended there, so the transaction completed without it",
                     record.display_text()
                 );
-                report.violation(Invariant::TransactionsAtomic, sentence);
+                report.violation(Invariant::TransactionAtomicity, sentence);
                 let id = transaction.map(|&began| TransactionId { transaction: began, began });
                 report.concerns(&(client, id, &record.content, RecordPosition { partition, offset }));
             }
@@ -463,7 +463,7 @@ impl PartitionHistory {
                  was not committed",
                 record.display_text()
             );
-            report.violation(Invariant::TransactionsAtomic, sentence);
+            report.violation(Invariant::TransactionAtomicity, sentence);
             report.concerns(&(reader, record.by.0, &record.content, RecordPosition { partition, offset }));
         }
     }
@@ -482,7 +482,7 @@ impl TransactionTracker {
         report: &mut MonitorReport,
     ) {
         let known = *self.is_committed_by_transaction.entry(key).or_insert(committed);
-        report.violation_if(known != committed, Invariant::TransactionsAtomic, || {
+        report.violation_if(known != committed, Invariant::TransactionAtomicity, || {
             let [first, second] = [known, committed].map(|it| if it { "committed" } else { "aborted" });
             format!("{}'s transaction was {first}, but {observer} was told that it was {second}", key.0)
         });
@@ -525,7 +525,7 @@ mod tests {
     }
 
     fn asked(sends: Option<SentRecord>) -> (ActorId, Fact, &'static [Record]) {
-        (C1, Fact::Asked { text: "".into(), node: N1, sends }, &[])
+        (C1, Fact::RequestSent { text: "".into(), node: N1, sends }, &[])
     }
 
     fn sent() -> (ActorId, Fact, &'static [Record]) {
@@ -540,7 +540,7 @@ mod tests {
             producer_and_request: (C1, 1),
             is_produce_ack,
         });
-        (C1, Fact::Answered { text: "".into(), answer: "".into(), node: N1, learned }, &[])
+        (C1, Fact::ResponseReceived { text: "".into(), answer: "".into(), node: N1, learned }, &[])
     }
 
     fn appended() -> Fact {
@@ -550,9 +550,10 @@ mod tests {
     #[test]
     fn a_record_must_be_on_min_insync_brokers_when_it_is_acknowledged() {
         let log = &[milk(None)][..];
-        let (leader, follower) = ((N1, appended(), log), (N2, Fact::Copied { partition: 1, end: 1 }, log));
+        let (leader, follower) =
+            ((N1, appended(), log), (N2, Fact::Replicated { partition: 1, end: 1 }, log));
         assert_eq!(broken(&[sent(), leader.clone(), follower, answered(true)]), [""; 0]);
-        assert_eq!(broken(&[sent(), leader, answered(true)]), [Invariant::ReplicatedBeforeAck.name()]);
+        assert_eq!(broken(&[sent(), leader, answered(true)]), [Invariant::MinimumReplication.name()]);
     }
 
     #[test]
@@ -572,12 +573,12 @@ mod tests {
             &[Record { epoch: 1, by: (N1, 0), sequence: None, content: RecordContent::State(state.into()) }]
                 [..];
         let leader = (N1, Fact::Decided { producer: C1, committed: true }, log);
-        let follower = (N2, Fact::Copied { partition: COORDINATOR_PARTITION, end: 1 }, log);
+        let follower = (N2, Fact::Replicated { partition: COORDINATOR_PARTITION, end: 1 }, log);
         let told =
             Fact::Transacted { text: "".into(), answer: "".into(), node: N1, began: 1, committed: true };
         let told = (C1, told, &[][..]);
         assert_eq!(broken(&[asked(None), leader.clone(), follower, told.clone()]), [""; 0]);
-        assert_eq!(broken(&[asked(None), leader, told]), [Invariant::ReplicatedBeforeAck.name()]);
+        assert_eq!(broken(&[asked(None), leader, told]), [Invariant::MinimumReplication.name()]);
     }
 
     #[test]
@@ -586,11 +587,11 @@ mod tests {
         let role = Role { rank: RoleCategory::Leader, label: "leader", version: 0 };
         let leads = |epoch| (N1, Fact::Leads { partition: 1, epoch, end: 0, watermark: 0, role }, &[][..]);
         let stored =
-            [leads(1), sent(), (N1, appended(), log), (N2, Fact::Copied { partition: 1, end: 1 }, log)];
+            [leads(1), sent(), (N1, appended(), log), (N2, Fact::Replicated { partition: 1, end: 1 }, log)];
         assert_eq!(broken(&[&stored[..], &[answered(true)]].concat()), [""; 0]);
         assert_eq!(
             broken(&[&stored[..], &[leads(2), answered(true)]].concat()),
-            [Invariant::AckedRecordSurvives.name()]
+            [Invariant::Durability.name()]
         );
     }
 
@@ -605,6 +606,6 @@ mod tests {
             broken(&[sent(), (N1, Fact::Watermark { partition: 1, offset: 2 }, &log[..]), answered(false)])
         };
         assert_eq!(after(true), [""; 0]);
-        assert_eq!(after(false), [Invariant::TransactionsAtomic.name()]);
+        assert_eq!(after(false), [Invariant::TransactionAtomicity.name()]);
     }
 }

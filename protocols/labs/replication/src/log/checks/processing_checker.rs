@@ -44,8 +44,7 @@ impl ConsumerProcessingChecker {
         let end = self.processed_end_offset();
         let processed = RecordPosition { partition, offset };
         let mut skipped = |offset: u64, how: String| {
-            report
-                .violation(Invariant::NoRecordSkipped, format!("offset {offset} was never processed: {how}"));
+            report.violation(Invariant::AtLeastOnce, format!("offset {offset} was never processed: {how}"));
             let missed = committed_records.get(offset).map(Record::display_text);
             // The consumer that reveals the gap need not be the one that caused it.
             report.concerns(&(missed, RecordPosition { partition, offset }));
@@ -57,14 +56,14 @@ impl ConsumerProcessingChecker {
         }
         let previous = self.last_processing_consumer.replace(consumer);
         let is_reassigned = previous.is_some_and(|it| it != consumer);
-        report.goal_reached_if(is_reassigned, Invariant::SometimesPartitionReassigned);
+        report.goal_reached_if(is_reassigned, Invariant::ConsumerTakesOver);
         self.first_processing_by_offset.pad_to(offset + 1);
         if let Some(Some((first, earlier))) = self.first_processing_by_offset.get(offset)
             && earlier == value
         {
             let how = format!("{}, although {first} had already done so", describe());
             let sentence = format!("offset {offset} was processed twice: {how}");
-            report.violation(Invariant::RecordProcessedAtMostOnce, sentence);
+            report.violation(Invariant::AtMostOnce, sentence);
             report.concerns(&(consumer, first, value, processed));
         } else {
             self.first_processing_by_offset.set(offset, Some((consumer, Arc::clone(value))));
@@ -99,7 +98,7 @@ impl ConsumerProcessingChecker {
                 "offset {passed} was never processed: the consumer group skipped it by resuming at offset {resumed} of \
                          partition p{partition}"
             );
-            report.violation(Invariant::NoRecordSkipped, sentence);
+            report.violation(Invariant::AtLeastOnce, sentence);
             // The offset commit that caused the skip carries `resumed`, not the skipped offset.
             let positions = [passed, resumed].map(|offset| RecordPosition { partition, offset });
             report.concerns(&(consumer, committed_records.get(passed).map(Record::display_text), positions));

@@ -92,7 +92,7 @@ impl ReplicatedBeforeAckChecker {
             self.storing_brokers_by_write.get(&(client, kind)).filter(|it| it.write_request_id == request_id);
         let count = stored.map_or(0, |stored| stored.stored_on.len() as u64);
         let what = if kind == WriteKind::Record { "a record" } else { "a transaction commit" };
-        report.violation_if(count < required.into(), Invariant::ReplicatedBeforeAck, || {
+        report.violation_if(count < required.into(), Invariant::MinimumReplication, || {
         let brokers = if count == 0 { "no broker".to_owned() } else { format!("only {}", pluralize(count, "broker")) };
         format!("{client} got an acknowledgement for {what} when {brokers} had stored it, although min_insync is {required}")
         });

@@ -18,7 +18,7 @@ pub(crate) fn find_violations(cluster: &Cluster<'_, KafkaLogLab>) -> Vec<(Invari
                     "brokers {one} and {other} have committed different records at offset {offset} of \
                              partition p{partition}"
                 );
-                violations.push((Invariant::CommittedLogsAgree, sentence));
+                violations.push((Invariant::LogMatching, sentence));
             }
         }
     }

@@ -6,7 +6,7 @@ use sim::kit::Samples;
 use sim::prelude::figures::*;
 
 /// The names of the figure's two series, for the lowest and the highest producer latency.
-const LATENCY_SERIES_NAMES: &[&str] = &["shortest", "longest"];
+const LATENCY_SERIES_NAMES: &[&str] = &["best case", "worst case"];
 /// The values of `acks`, in the order of the x axis.
 const ACKS_SETTING_VALUES: [&str; 3] = ["0", "1", "all"];
 
@@ -21,7 +21,7 @@ sim::figures! {
         provenance: OwnMeasurement,
         x: Axis::categories("acks", &ACKS_SETTING_VALUES),
         y: Axis::linear("time until acknowledged", "ms"),
-        published: &[bars!("shortest" => 0.0, 20.0, 40.0), bars!("longest" => 0.0, 20.0, 60.0)],
+        published: &[bars!("best case" => 0.0, 20.0, 40.0), bars!("worst case" => 0.0, 20.0, 60.0)],
         ours: FigureReproductionMethod::Computed { names: LATENCY_SERIES_NAMES, parts: 3, part: measure_produce_latency_extremes },
         tolerance: "within 1 %",
     }
@@ -31,7 +31,7 @@ sim::figures! {
 fn measure_produce_latency_extremes(acks_index: u32) -> Vec<CurvePoint> {
     let acks = ACKS_SETTING_VALUES.get(acks_index as usize).copied().unwrap_or("all");
     let trace = Experiment::new(&crate::log::LAB)
-        .set("latency_min=10ms latency_max=10ms sync_min=0s sync_max=0s work=0s")
+        .set("latency_min=10ms latency_max=10ms sync_min=0s sync_max=0s processing_time=0s")
         .set(&format!("reads_share=0 consumers=0 transactions=0 acks={acks}"))
         .run(Span::secs(60));
     let sent = trace.timeline.operations.iter().filter(|operation| is_acknowledged_send(operation));

@@ -11,19 +11,19 @@ sim::measures! {
     let sent = ResponseStats::from_trace(trace, end, is_acknowledged_send);
 
     /// Requests completed per second.
-    answered in "1/s" = all.successes_per_second();
+    throughput in "1/s" = all.successes_per_second();
     /// The share of finished requests that succeeded.
     availability in "%" = all.success_percent();
     /// The median time from sending a record to receiving its acknowledgement.
-    ok_p50 in "ms" = sent.latency_percentile_ms(50);
+    ack_p50 in "ms" = sent.latency_percentile_ms(50);
     /// The 99th percentile time from sending a record to receiving its acknowledgement.
-    ok_p99 in "ms" = sent.latency_percentile_ms(99);
+    ack_p99 in "ms" = sent.latency_percentile_ms(99);
     /// The number of records that were acknowledged (or, with acks=0, sent) but are not in the latest leader's log.
     lost = crate::log::checks::lost_records::count_lost_records(trace) as f64;
     /// The number of leader elections, not counting the initial leaders.
     elections = count_facts!(trace, Fact::Elected { .. });
     /// The number of records that brokers truncated from their logs.
-    cut = sample_facts!(trace, Fact::Cut { lost, .. } => *lost as f64).sum();
+    truncated = sample_facts!(trace, Fact::Truncated { lost, .. } => *lost as f64).sum();
     /// Messages sent per successful request.
     messages = all.messages_per_success();
     /// How often the consumer group processed a record that it had already processed.
@@ -36,7 +36,7 @@ pub(crate) fn is_acknowledged_send(operation: &OperationRecord) -> bool {
 
 fn count_reprocessed_records(trace: &Trace) -> f64 {
     let records = trace.facts_of_type().filter_map(|(.., fact)| match fact {
-        Fact::Done { value, partition, offset, .. } => Some((value, partition, offset)),
+        Fact::Processed { value, partition, offset, .. } => Some((value, partition, offset)),
         _ => None,
     });
     let mut processed = BTreeSet::new();

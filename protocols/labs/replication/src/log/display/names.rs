@@ -1,15 +1,13 @@
-//! Display titles and aliases for this lab's IDs.
+//! The titles of this lab's IDs.
 
-use std::borrow::Cow;
-
-use sim::names::{Name, Reword};
+use sim::names::Name;
 
 pub(crate) const DISPLAY_NAMES: &[Name] = &[
     // Settings
     Name::setting("brokers", "Brokers").with_real_world_equivalent("Kafka: default.replication.factor"),
     Name::setting("partitions", "Partitions").with_real_world_equivalent("Kafka: num.partitions"),
     Name::setting("consumers", "Consumers in the group"),
-    Name::setting("handling", "Processing time per record").with_alias("record_processing_time"),
+    Name::setting("record_processing_time", "Processing time per record"),
     Name::setting("acks", "Producer acks").with_real_world_equivalent("Kafka: acks").always_stated(),
     Name::choice("acks=all", "all in-sync replicas"),
     Name::choice("acks=1", "leader only"),
@@ -21,114 +19,93 @@ pub(crate) const DISPLAY_NAMES: &[Name] = &[
     Name::setting("fsync", "Fsync policy").with_real_world_equivalent("Kafka: flush.messages"),
     Name::choice("fsync=record", "after every record"),
     Name::choice("fsync=checkpoint", "at each checkpoint"),
-    Name::setting("lag", "Maximum follower lag")
-        .with_alias("max_replica_lag")
+    Name::setting("max_replica_lag", "Maximum follower lag")
         .with_real_world_equivalent("Kafka: replica.lag.time.max.ms"),
-    Name::setting("fetch", "Maximum fetch wait")
-        .with_alias("fetch_wait")
+    Name::setting("fetch_wait", "Maximum fetch wait")
         .with_real_world_equivalent("Kafka: replica.fetch.wait.max.ms"),
     Name::setting("batch", "Fetch batch size")
         .with_real_world_equivalent("Kafka: replica.fetch.max.bytes, in bytes"),
-    Name::setting("heartbeat", "Heartbeat interval")
-        .with_alias("heartbeat_interval")
+    Name::setting("heartbeat_interval", "Heartbeat interval")
         .with_real_world_equivalent("Kafka: broker.heartbeat.interval.ms and heartbeat.interval.ms"),
-    Name::setting("session", "Session timeout")
-        .with_alias("session_timeout")
+    Name::setting("session_timeout", "Session timeout")
         .with_real_world_equivalent("Kafka: broker.session.timeout.ms and session.timeout.ms"),
-    Name::setting("checkpoint", "Checkpoint interval")
-        .with_alias("checkpoint_interval")
+    Name::setting("checkpoint_interval", "Checkpoint interval")
         .with_real_world_equivalent("Kafka: replica.high.watermark.checkpoint.interval.ms"),
     Name::setting("transactions", "Share of transactions"),
     Name::setting("timeout", "Client retry timeout").with_real_world_equivalent("Kafka: request.timeout.ms"),
-    Name::setting("give_up", "Client deadline")
-        .with_alias("client_deadline")
+    Name::setting("client_deadline", "Client deadline")
         .with_real_world_equivalent("Kafka: delivery.timeout.ms"),
     // Potholes
-    Name::pothole("cut_to_watermark", "Truncate by leader epoch", "Truncate to the high watermark")
-        .with_alias("truncate_to_watermark"),
+    Name::pothole("truncate_to_watermark", "Truncate by leader epoch", "Truncate to the high watermark"),
     Name::pothole("join_at_watermark", "Rejoin the ISR when caught up", "Rejoin the ISR too early"),
     Name::pothole("unclean_election", "Clean elections only", "With unclean elections")
         .with_real_world_equivalent("Kafka: unclean.leader.election.enable"),
     Name::pothole("no_flush", "Acknowledge after fsync", "Acknowledge before fsync"),
-    Name::pothole("cut_to_leaders_end", "Truncate until the logs match", "Truncate only once")
-        .with_alias("truncate_once"),
-    Name::pothole("no_sequences", "With idempotence", "Without idempotence")
-        .with_alias("no_idempotence")
+    Name::pothole("truncate_once", "Truncate until the logs match", "Truncate only once"),
+    Name::pothole("no_idempotence", "With idempotence", "Without idempotence")
         .with_real_world_equivalent("Kafka: enable.idempotence=false"),
-    Name::pothole("commit_before_work", "Commit after processing", "Commit before processing")
-        .with_alias("commit_before_processing"),
+    Name::pothole("commit_before_processing", "Commit after processing", "Commit before processing"),
     Name::pothole("one_epoch", "One epoch per transaction", "One epoch for all transactions"),
     // Guarantees
     Name::guarantee("linearizable", "Linearizability", "Not linearizable"),
-    Name::guarantee("ok survives", "Durability", "Acknowledged record lost")
-        .with_alias("durability")
-        .with_lost_write_detection(),
-    Name::guarantee("logs agree", "Log matching", "Committed logs diverged").with_alias("log-matching"),
-    Name::guarantee("once", "Idempotent writes", "Record duplicated or reordered")
-        .with_alias("idempotent-writes"),
-    Name::guarantee("whole transactions", "Transaction atomicity", "Transaction not atomic")
-        .with_alias("transaction-atomicity"),
-    Name::guarantee("nothing skipped", "At-least-once processing", "Record never processed")
-        .with_alias("at-least-once")
+    Name::guarantee("durability", "Durability", "Acknowledged record lost").with_lost_write_detection(),
+    Name::guarantee("log-matching", "Log matching", "Committed logs diverged"),
+    Name::guarantee("idempotent-writes", "Idempotent writes", "Record duplicated or reordered"),
+    Name::guarantee("transaction-atomicity", "Transaction atomicity", "Transaction not atomic"),
+    Name::guarantee("at-least-once", "At-least-once processing", "Record never processed")
         .with_headline_from_violation_text(),
-    Name::guarantee(
-        "replicated before acknowledged",
-        "Minimum replication",
-        "Acknowledged with too few replicas",
-    )
-    .with_alias("minimum-replication"),
-    Name::guarantee("processed once", "At-most-once processing", "Record processed twice")
-        .with_alias("at-most-once")
+    Name::guarantee("minimum-replication", "Minimum replication", "Acknowledged with too few replicas"),
+    Name::guarantee("at-most-once", "At-most-once processing", "Record processed twice")
         .with_headline_from_violation_text(),
     // Coverage goals
-    Name::coverage("one copy is in sync", "Only one replica is in sync"),
-    Name::coverage("a log is cut", "A log is truncated"),
-    Name::coverage("a follower is in sync again", "A follower rejoins the in-sync replicas"),
-    Name::coverage("a record that is sent again is known", "A duplicate record is detected"),
-    Name::coverage("a new leader's watermark lags", "A new leader's high watermark lags"),
-    Name::coverage("nobody can lead", "A partition has no leader"),
-    Name::coverage("too few are in sync", "Too few replicas are in sync"),
-    Name::coverage("a transaction is aborted", "A transaction is aborted"),
-    Name::coverage("another consumer goes on", "Another consumer takes over a partition"),
-    Name::coverage("a commit of an old generation is refused", "A stale offset commit is rejected"),
-    Name::coverage("a client gives up", "A client gives up"),
+    Name::coverage("only-one-replica-in-sync", "Only one replica is in sync"),
+    Name::coverage("log-truncated", "A log is truncated"),
+    Name::coverage("follower-back-in-sync", "A follower rejoins the in-sync replicas"),
+    Name::coverage("duplicate-record-detected", "A duplicate record is detected"),
+    Name::coverage("new-leader-high-watermark-lags", "A new leader's high watermark lags"),
+    Name::coverage("partition-has-no-leader", "A partition has no leader"),
+    Name::coverage("too-few-replicas-in-sync", "Too few replicas are in sync"),
+    Name::coverage("transaction-aborted", "A transaction is aborted"),
+    Name::coverage("consumer-takes-over", "Another consumer takes over a partition"),
+    Name::coverage("stale-offset-commit-rejected", "A stale offset commit is rejected"),
+    Name::coverage("client-gives-up", "A client gives up"),
     // Measures
     Name::measure("availability", "Availability").success_rate(),
-    Name::measure("ok_p50", "Median produce latency").with_alias("ack_p50"),
-    Name::measure("ok_p99", "99th percentile produce latency").with_alias("ack_p99"),
+    Name::measure("ack_p50", "Median produce latency"),
+    Name::measure("ack_p99", "99th percentile produce latency"),
     Name::measure("lost", "Lost records"),
     Name::measure("elections", "Leader elections"),
-    Name::measure("cut", "Truncated records").with_alias("truncated"),
+    Name::measure("truncated", "Truncated records"),
     Name::measure("messages", "Messages per request"),
     Name::measure("reprocessed", "Reprocessed records"),
     // Facts
-    Name::fact("decides", "Controller started").with_alias("controller-started"),
-    Name::fact("consumes", "Consumer started").with_alias("consumer-started"),
+    Name::fact("controller-started", "Controller started"),
+    Name::fact("consumer-started", "Consumer started"),
     Name::fact("leads", "Became leader"),
     Name::fact("follows", "Became follower"),
     Name::fact("idle", "No known leader"),
     Name::fact("appended", "Record appended"),
-    Name::fact("copied", "Records replicated").with_alias("replicated"),
+    Name::fact("replicated", "Records replicated"),
     Name::fact("watermark", "High watermark advanced"),
-    Name::fact("cut", "Log truncated").with_alias("truncated"),
-    Name::fact("known", "Duplicate detected").with_alias("duplicate-detected"),
-    Name::fact("too-few", "Not enough replicas").with_alias("not-enough-replicas"),
+    Name::fact("truncated", "Log truncated"),
+    Name::fact("duplicate-detected", "Duplicate detected"),
+    Name::fact("not-enough-replicas", "Not enough replicas"),
     Name::fact("elected", "Leader elected"),
     Name::fact("leaderless", "Partition offline"),
     Name::fact("in-sync", "In-sync replicas changed"),
     Name::fact("fenced", "Broker fenced"),
     Name::fact("registered", "Broker registered"),
-    Name::fact("asked", "Request sent"),
+    Name::fact("request-sent", "Request sent"),
     Name::fact("retried", "Request retried"),
     Name::fact("refused", "Request rejected"),
-    Name::fact("answered", "Response received"),
+    Name::fact("response-received", "Response received"),
     Name::fact("gave-up", "Request abandoned"),
     Name::fact("generation", "Group rebalanced"),
-    Name::fact("silent", "Consumer session expired").with_alias("session-expired"),
+    Name::fact("session-expired", "Consumer session expired"),
     Name::fact("committed", "Offset committed"),
     Name::fact("outdated", "Stale commit rejected"),
     Name::fact("joined", "Joined the group"),
-    Name::fact("done", "Record processed").with_alias("processed"),
+    Name::fact("processed", "Record processed"),
     Name::fact("transacted", "Transaction completed"),
     Name::fact("decided", "Transaction decided"),
     Name::fact("declined", "Command rejected"),
@@ -140,35 +117,29 @@ pub(crate) const DISPLAY_NAMES: &[Name] = &[
     Name::field("in-sync", "In-sync replicas"),
     Name::field("coordinator", "Coordinator"),
     Name::field("watermark", "High watermark"),
-    Name::field("others", "Followers' log end offsets").with_alias("follower-offsets"),
+    Name::field("follower-offsets", "Followers' log end offsets"),
     Name::field("waiting", "Waiting producers"),
     Name::field("group", "Group members"),
     Name::field("generation", "Generation"),
-    Name::field("done", "Committed offset").with_alias("committed-offset"),
+    Name::field("committed-offset", "Committed offset"),
     Name::field("transaction", "Open transaction"),
     Name::field("record", "Current record"),
     // Messages
-    Name::message("send", "Produce request").with_paper_name("Produce"),
+    Name::message("produce", "Produce request").with_paper_name("Produce"),
     Name::message("poll", "poll request"),
-    Name::message("join", "JoinGroup request").with_paper_name("JoinGroup"),
-    Name::message("alive", "consumer Heartbeat")
-        .with_alias("consumer-heartbeat")
-        .with_paper_name("Heartbeat"),
-    Name::message("commit", "OffsetCommit request").with_paper_name("OffsetCommit"),
+    Name::message("join-group", "JoinGroup request").with_paper_name("JoinGroup"),
+    Name::message("consumer-heartbeat", "consumer Heartbeat").with_paper_name("Heartbeat"),
+    Name::message("offset-commit", "OffsetCommit request").with_paper_name("OffsetCommit"),
     Name::message("begin", "request to begin a transaction"),
-    Name::message("end", "EndTxn request").with_paper_name("EndTxn"),
-    Name::message("mark", "WriteTxnMarkers request").with_alias("marker").with_paper_name("WriteTxnMarkers"),
+    Name::message("end-txn", "EndTxn request").with_paper_name("EndTxn"),
+    Name::message("write-txn-markers", "WriteTxnMarkers request").with_paper_name("WriteTxnMarkers"),
     Name::message("reply", "response"),
     Name::message("fetch", "Fetch request").with_paper_name("Fetch"),
-    Name::message("records", "Fetch response").with_paper_name("FetchResponse"),
-    Name::message("differs", "DivergingEpoch response")
-        .with_alias("truncate")
-        .with_paper_name("DivergingEpoch"),
-    Name::message("heartbeat", "BrokerHeartbeat request").with_paper_name("BrokerHeartbeat"),
-    Name::message("propose", "AlterPartition request")
-        .with_alias("alter-isr")
-        .with_paper_name("AlterPartition"),
-    Name::message("map", "metadata update").with_alias("metadata"),
+    Name::message("fetch-response", "Fetch response").with_paper_name("FetchResponse"),
+    Name::message("diverging-epoch", "DivergingEpoch response").with_paper_name("DivergingEpoch"),
+    Name::message("broker-heartbeat", "BrokerHeartbeat request").with_paper_name("BrokerHeartbeat"),
+    Name::message("alter-partition", "AlterPartition request").with_paper_name("AlterPartition"),
+    Name::message("metadata", "metadata update"),
     // Roles
     Name::role("leader", "leader"),
     Name::role("follower", "follower"),
@@ -185,10 +156,10 @@ pub(crate) const DISPLAY_NAMES: &[Name] = &[
     Name::timer("heartbeat", "heartbeat"),
     Name::timer("session", "session"),
     Name::timer("fetch", "fetch"),
-    Name::timer("late", "follower lag check").with_alias("lag-check"),
+    Name::timer("lag-check", "follower lag check"),
     Name::timer("checkpoint", "checkpoint"),
-    Name::timer("work", "record processing").with_alias("processing"),
-    Name::timer("ask", "consumer retry").with_alias("consumer-retry"),
+    Name::timer("processing", "record processing"),
+    Name::timer("consumer-retry", "consumer retry"),
     // Commands
     Name::command(
         "send",
@@ -198,43 +169,4 @@ pub(crate) const DISPLAY_NAMES: &[Name] = &[
     Name::command("poll", "Poll", "{who} polls from offset {rest} | {who} polls for the next record"),
     Name::command("transact", "Send a transaction", "{who} sends {1} and {2} in a transaction"),
     Name::command("elect", "Make leader", "an operator asks the controller to make {who} the leader"),
-    // Released texts that are hashed or that goals can match
-    Name::reworded("transact {} {} {} {} {}", "send {}, {}, {}, {} and {}"),
-    Name::reworded("transact {} {} {} {}", "send {}, {}, {} and {}"),
-    Name::reworded("transact {} {} {}", "send {}, {} and {}"),
-    Name::reworded("transact {} {}", "send {} and {}"),
-    Name::reworded("poll {}", "poll offset {}"),
-    Name::reworded("ok, at {}", "ack, offset {}"),
-    Name::reworded("nothing yet", "no new records"),
-    Name::reworded(
-        "there is no p{}: set transactions above 0",
-        "p{} does not exist; set transactions above 0",
-    ),
-    // The broker may be a partition's leader or a group's coordinator.
-    Name::reworded("ask {}", "redirect to {}"),
-    // Goals may still use this wording.
-    Name::reworded("ask {}", "leader is {}"),
-    Name::reworded("too few in sync", "too few replicas"),
-    Name::reworded("not yet", "retry later"),
-    Name::reworded("no partition is free", "no partitions"),
-    Name::reworded("p{} from {}", "p{} from offset {}"),
-    Name::reworded("{} of p{}", "offset {} of p{}"),
-    Name::reworded("{} of p{}", "{} in p{}"),
-    Name::reworded("p{}: nobody", "p{}: none"),
-    Name::reworded("nobody", "none"),
-    Name::reworded("leads", "leader"),
-    Name::reworded("leads ({})", "leader ({})"),
-    Name::reworded("behind", "lagging"),
-    Name::reworded("behind ({})", "lagging ({})"),
-    Name::reworded("waits for {}", "awaits offset {}"),
-    // Legends of figures and charts.
-    Name::reworded("shortest", "best case"),
-    Name::reworded("longest", "worst case"),
 ];
-
-/// Converts a label in the trace to the wording that users now see. The trace keeps the wording of an earlier release, because
-/// changing it would change the trace hashes of saved runs. A single word is returned unchanged, because it may be a record's
-/// value.
-pub(crate) fn modernize_legacy_label(text: &str) -> Cow<'_, str> {
-    if text.contains(' ') { DISPLAY_NAMES.reword(text) } else { text.into() }
-}

@@ -428,7 +428,7 @@ pub(crate) fn releases<'a>(
     value: &'a str,
     context: &Context<'_>,
 ) -> impl FnOnce() -> String + use<'a> {
-    let commits_first = context.settings().potholes.commit_before_work;
+    let commits_first = context.settings().potholes.commit_before_processing;
     move || {
         let record = format!("“{value}” at offset {offset} of p{partition}");
         match commits_first {

@@ -7,7 +7,6 @@
 //! - consumer: `generation`, `next`, `record`
 //! - coordinator: `group`, `generation`, `done`
 
-use super::names::modernize_legacy_label;
 use crate::log::coordinator::{COORDINATOR_PARTITION, CoordinatorSnapshot};
 use crate::log::fact::join_node_ids;
 use crate::log::metadata::PartitionMetadata;
@@ -32,10 +31,10 @@ pub(crate) fn describe_actor(_: ActorId, state: Option<&Actor>, durable: &Durabl
         }
         Some(Actor::Consumer(consumer)) => describe_consumer(consumer, view),
         Some(Actor::Client(client)) => {
-            client.fill_view(view, |request| modernize_legacy_label(&request.label()).into_owned());
+            client.fill_view(view, |request| request.label());
             for (partition, next) in &client.memory.positions {
                 let position = format!("offset {next} of p{partition}");
-                view.add_field("next", "next offset to read", position, "answered");
+                view.add_field("next", "next offset to read", position, "response-received");
             }
         }
         None => {
@@ -93,7 +92,12 @@ fn describe_broker(broker: &Broker, view: &mut ActorView) {
             let ends = leader.others.iter().map(|(other, progress)| {
                 progress.end.map_or_else(|| format!("{other} ?"), |end| format!("{other} {end}"))
             });
-            view.add_field("others", "followers' log end offsets", shown(&join_with(ends, ", ")), "");
+            view.add_field(
+                "follower-offsets",
+                "followers' log end offsets",
+                shown(&join_with(ends, ", ")),
+                "",
+            );
             view.add_field("waiting", "waiting producers", shown(&leader.waiting.len()), "");
         }
     }
@@ -104,7 +108,7 @@ fn describe_broker(broker: &Broker, view: &mut ActorView) {
         view.add_field("generation", "generation", state.group.generation, "generation");
         for (partition, offset) in &state.group.offsets {
             let offset = with_partition_prefix(*partition, map, offset);
-            view.add_field("done", "committed offset", offset, "committed");
+            view.add_field("committed-offset", "committed offset", offset, "committed");
         }
         for (producer, transaction) in state.transactions.iter().filter(|(_, it)| it.end.is_none()) {
             let value = format!("{producer}, epoch {}", transaction.epoch);
@@ -126,7 +130,7 @@ fn describe_consumer(consumer: &Consumer, view: &mut ActorView) {
     let mut works = Vec::new();
     for (partition, task) in &consumer.tasks {
         let position = format!("offset {} of p{partition}", task.next);
-        view.add_field("next", "next offset to process", position, "done");
+        view.add_field("next", "next offset to process", position, "processed");
         works.push(match &task.record {
             Some((offset, value)) => {
                 view.add_field("record", "current record", value, "");

@@ -42,7 +42,7 @@ pub(super) fn panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
             };
             states.add_bar(since, at, item.with_words(&name));
             open_periods.extend(is_open.then_some((since, at)));
-            closed_early = is_open && at.since(since) < settings.open_for;
+            closed_early = is_open && at.since(since) < settings.breaker_open_time;
             (since, is_open) = (at, opens);
         }
 
@@ -61,7 +61,7 @@ pub(super) fn panel(cluster: &Cluster<'_>, recent: &ChartTimeWindow<'_>, facts: 
             requests.points.push((arrow.sent, item.with_words(&name)));
         }
 
-        if settings.effective_overload_guard() == OverloadGuardKind::CircuitBreaker {
+        if settings.effective_overload_guard() == OverloadGuardKind::Breaker {
             lanes.lanes.push(states);
         }
         lanes.lanes.push(requests);

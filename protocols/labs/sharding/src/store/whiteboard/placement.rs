@@ -126,7 +126,7 @@ impl Placement<'_> {
         keys.sort_by_key(|key| key.position);
 
         let servers = self.servers();
-        let (heading, table) = match baseline.filter(|tokens| *tokens != self.settings.points) {
+        let (heading, table) = match baseline.filter(|tokens| *tokens != self.settings.virtual_nodes) {
             Some(tokens) => ("Shards per server".to_owned(), self.comparison(tokens)),
             None => (self.summary(), self.shard_counts(&servers)),
         };
@@ -134,14 +134,14 @@ impl Placement<'_> {
         let ring = TokenRing { tokens: self.tokens(&servers), keys, summary, table, shows_walk: false };
 
         let key = match self.settings.effective_placement_scheme() {
-            PlacementScheme::BoundedLoads => {
+            PlacementScheme::Bounded => {
                 "Each dot is a shard, and belongs to the next server clockwise that has room."
             }
             _ => "Each dot is a shard, and belongs to the next token clockwise.",
         };
         Panel::new("Hash ring", Diagram::TokenRing(ring))
             .with_id("ring")
-            .with_subject("baseline", &baseline.unwrap_or(self.settings.points))
+            .with_subject("baseline", &baseline.unwrap_or(self.settings.virtual_nodes))
             .with_subject("names", &if names_all { "all" } else { "moved" })
             .with_note(key, Faint)
     }
@@ -150,7 +150,8 @@ impl Placement<'_> {
     fn comparison(&self, baseline: u32) -> Grid {
         let members = &self.map.members;
         let ring = HashRing::new(members.iter().map(|server| u32::from(server.number())), baseline);
-        let headings = [baseline, self.settings.points].map(|tokens| pluralize(u64::from(tokens), "token"));
+        let headings =
+            [baseline, self.settings.virtual_nodes].map(|tokens| pluralize(u64::from(tokens), "token"));
         let mut grid = Grid::with_columns("", headings);
         for server in members {
             let number = Some(u32::from(server.number()));
@@ -184,7 +185,7 @@ impl Placement<'_> {
     }
 
     fn token_handle(&self, Token { position, server, number }: Token) -> Handle {
-        let name = match self.settings.points {
+        let name = match self.settings.virtual_nodes {
             1 => format!("Token of {server}"),
             _ => format!("Token {number} of {server}"),
         };

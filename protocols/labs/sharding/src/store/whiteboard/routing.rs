@@ -86,7 +86,7 @@ impl WhiteboardInputs<'_> {
         let past = self.trace_so_far;
         let recent = (Time(past.now().0.saturating_sub(ROUTE_LOOKBACK.0)), past.now());
         let mut facts = past.facts::<Fact>(recent);
-        let (rejected_at, client, _) = facts.rfind(|(.., fact)| matches!(fact, Fact::Astray { .. }))?;
+        let (rejected_at, client, _) = facts.rfind(|(.., fact)| matches!(fact, Fact::Misrouted { .. }))?;
         let requests = past.operations((recent.0, rejected_at));
         let request = requests.into_iter().rfind(|request| request.client == client)?;
 
@@ -98,10 +98,10 @@ impl WhiteboardInputs<'_> {
         {
             let (server, outcome) = match fact {
                 // The client has begun its next request.
-                Fact::Asked { .. } if !attempts.is_empty() => break,
-                Fact::Asked { node, .. } | Fact::Retried { node, .. } => (*node, None),
-                Fact::Astray { node, .. } => (*node, Some(Outcome::Rejected)),
-                Fact::Answered { node, .. } if !attempts.is_empty() => (*node, Some(Outcome::Served)),
+                Fact::RequestSent { .. } if !attempts.is_empty() => break,
+                Fact::RequestSent { node, .. } | Fact::Retried { node, .. } => (*node, None),
+                Fact::Misrouted { node, .. } => (*node, Some(Outcome::Rejected)),
+                Fact::ResponseReceived { node, .. } if !attempts.is_empty() => (*node, Some(Outcome::Served)),
                 _ => continue,
             };
 

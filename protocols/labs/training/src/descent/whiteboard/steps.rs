@@ -54,7 +54,7 @@ fn worker_lane(
 
         // With stale gradients, one event can start several computations, which then run one after another.
         let start = at.max(busy_until);
-        let duration = settings.sample * (u64::from(share.count_ones()) * slowdown(past, worker, at));
+        let duration = settings.sample_time * (u64::from(share.count_ones()) * slowdown(past, worker, at));
         busy_until = start + duration;
         add_bar(start, busy_until.min(past.now()), "computes", SeriesColour(0));
 

@@ -51,8 +51,8 @@ impl<'a> Transaction<'a> {
                     continue;
                 }
                 Fact::Commits { what, at, .. } if **what == *purchase => Ending::Committed(*at),
-                Fact::Anew { what, why } if **what == *purchase => Ending::Aborted(*why),
-                Fact::TooLittle { what, left } if **what == *purchase => Ending::Declined(*left),
+                Fact::AttemptAborted { what, why } if **what == *purchase => Ending::Aborted(*why),
+                Fact::InsufficientFunds { what, left } if **what == *purchase => Ending::Declined(*left),
                 _ => continue,
             };
 

@@ -38,7 +38,7 @@ struct TimestampRow {
 
 pub(super) fn draw(cluster: &Cluster<'_, Percolator>, past: &TraceSoFar<'_>) -> Whiteboard {
     let facts: Vec<_> = past.facts_with_events::<Fact>(diagram_time_range(past)).collect();
-    let opening = cluster.settings.opening;
+    let opening = cluster.settings.initial_balance;
     let is_recent = past.shown_violation().is_some();
     let mut at_violation = facts.iter().rev().filter(|(at, ..)| is_recent && *at == past.time_in_view());
     let last_change = at_violation.find_map(|(.., fact)| match fact {
@@ -99,7 +99,8 @@ fn account_versions_row(
     (from, to): (Timestamp, Timestamp),
     partial_commit: Option<&PartialCommit>,
 ) -> TimestampRow {
-    let (opening, shard) = (cluster.settings.opening, cluster.settings.node_layout().shard_of(account));
+    let (opening, shard) =
+        (cluster.settings.initial_balance, cluster.settings.node_layout().shard_of(account));
     let style = if cluster.actor_state(shard).is_some() { Plain } else { Down };
     let heading = DiagramItem::new(&format!("account {account}\non shard {shard}"), style).selecting(shard);
     let mut cells = vec![(Timestamp(0), DiagramItem::new(&format!("{opening}\ninitial"), Plain))];
@@ -148,10 +149,10 @@ fn transaction_row(
             Fact::Begins { what, start, .. } if name == Some(&**what) => {
                 line.cells.push((*start, DiagramItem::new("snapshot", Pending)));
             }
-            Fact::Anew { what, why } if name == Some(&**what) => {
+            Fact::AttemptAborted { what, why } if name == Some(&**what) => {
                 let Some((_, attempt)) = line.cells.last_mut() else { continue };
                 let text = format!("aborted\n{}", abort_reason_label(*why));
-                *attempt = DiagramItem::new(&text, Down).tooltip(&why.describe());
+                *attempt = DiagramItem::new(&text, Down).tooltip(&why.to_string());
             }
             Fact::Done { what, start, at } if name == Some(&**what) => {
                 line.execution_interval = Some((*start, *at))
@@ -183,7 +184,7 @@ fn find_name_and_worker<'a>(
     let period = transaction.operation.invoked..=transaction.completed_at();
     let mut facts = facts.iter().filter(|(at, ..)| period.contains(at));
     let asked = facts.find_map(|&(_, actor, _, fact)| match fact {
-        Fact::Client(ClientFact::Asked { text, node }) if actor == transaction.operation.client => {
+        Fact::Client(ClientFact::RequestSent { text, node }) if actor == transaction.operation.client => {
             Some((*node, text))
         }
         _ => None,
@@ -264,7 +265,7 @@ fn describe_reissued_timestamps(facts: &TimestampedFacts<'_>) -> Option<String> 
     for (.., fact) in facts {
         match fact {
             Fact::Begins { start: stamp, .. } | Fact::Done { at: stamp, .. } => highest = highest.max(*stamp),
-            Fact::Tells { above } if *above <= highest => {
+            Fact::OracleStarted { above } if *above <= highest => {
                 return Some(format!(
                     "The oracle restarted at timestamp {above}, although it had already issued {highest}."
                 ));
@@ -278,7 +279,7 @@ fn describe_reissued_timestamps(facts: &TimestampedFacts<'_>) -> Option<String> 
 /// Returns a sentence that reports the overdraft if the accounts in `household` have a negative combined balance. Returns `None`
 /// if any of them is locked, because a transfer may be only half applied.
 fn describe_overdraft(cluster: &Cluster<'_, Percolator>, household: &[Account]) -> Option<String> {
-    let opening = cluster.settings.opening;
+    let opening = cluster.settings.initial_balance;
     let mut sum = Coins(0);
     for row in household.iter().map(|account| account_row(cluster, *account)) {
         if row.is_some_and(|row| row.lock.is_some()) {

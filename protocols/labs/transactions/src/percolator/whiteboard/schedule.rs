@@ -38,7 +38,7 @@ pub(super) fn panel(
     transactions: &[Transaction<'_>],
     accounts: &[Account],
 ) -> Panel {
-    let opening = cluster.settings.opening;
+    let opening = cluster.settings.initial_balance;
     let household = &accounts[..accounts.len().min(2)];
     let reserved = past.subject("transactions").and_then(|count| count.parse().ok());
     let reserved = reserved.unwrap_or(0_usize).min(MAX_RESERVED_COLUMNS);
@@ -163,7 +163,7 @@ fn step_cell(step: &Step<'_>, opening: Coins) -> DiagramItem {
             };
             DiagramItem::new(&format!("aborts\n{cause}"), Plain)
                 .with_icon(ItemIcon::No)
-                .tooltip(&reason.describe())
+                .tooltip(&reason.to_string())
         }
         Some(Ending::Declined(left)) => {
             DiagramItem::new(&format!("is declined\nonly {} in total", format_coins(left)), Plain)

@@ -19,8 +19,8 @@ pub(super) fn panel(cluster: &Cluster<'_, Spanner>, past: &TraceSoFar<'_>) -> Pa
     let (mut timestamp, mut safe_on_arrival) = (None, None);
     for (.., fact) in reads {
         match *fact {
-            Fact::Later { at, safe, .. } => (timestamp, safe_on_arrival) = (Some(at), Some(safe)),
-            Fact::Shows { at, .. } if timestamp != Some(at) => {
+            Fact::ReadDelayed { at, safe, .. } => (timestamp, safe_on_arrival) = (Some(at), Some(safe)),
+            Fact::ReadServed { at, .. } if timestamp != Some(at) => {
                 (timestamp, safe_on_arrival) = (Some(at), None)
             }
             _ => {}

@@ -4,7 +4,7 @@ use sim::Time;
 use sim::lab::cases::Harm;
 
 const SETTINGS: &str = "coordinators=1 shards=2 accounts=2 clients=1 load=off latency_min=10ms latency_max=10ms \
-                        sync_min=2ms sync_max=2ms ask=100ms cooperative=off";
+                        sync_min=2ms sync_max=2ms inquiry_interval=100ms cooperative=off";
 
 const fn half_a_transfer(mistake: &'static str, commands: &'static str, story: &'static str) -> Harm {
     Harm {
@@ -49,7 +49,7 @@ pub(super) const STAYS_SILENT: Harm = Harm {
     commands: "100ms transfer c1 rent->food 20; 147ms crash n1; 300ms restart n1",
     seed: 1,
     end: Time::millis(6_000),
-    violates: "doubt ends",
+    violates: "termination",
     story: "The coordinator restarts, and its log is enough to settle the transfer, but it gives no answer. Every node is \
             up, yet both participants stay in doubt and hold their locks forever.",
 };

@@ -98,7 +98,7 @@ impl<'a> Recovery<'a> {
     fn of(call: &Call<'a>) -> Option<Self> {
         let trigger = match call.kind {
             EventKind::ActorStarted => Trigger::Restart,
-            EventKind::Timer(timer) if timer == Timer::InquireOutcome.pack() => Trigger::Timeout,
+            EventKind::Timer(timer) if timer == Timer::Inquiry.pack() => Trigger::Timeout,
             _ => Trigger::Inquiry(call.message::<Message>()?.0),
         };
         let log: &TransactionLog = match call.state_before::<Actor>() {
@@ -109,7 +109,7 @@ impl<'a> Recovery<'a> {
             log.records().iter().filter(|record| record.transaction_id().is_some()).collect();
 
         let (id, votes) = if let Trigger::Inquiry(_) = trigger {
-            let (_, &Message::Inquire { id }) = call.message::<Message>()? else { return None };
+            let (_, &Message::Inquiry { id }) = call.message::<Message>()? else { return None };
             let open = call.state_before::<Actor>()?.coordinator()?.open_transactions().get(&id);
             let shares = open.filter(|open| open.is_undecided()).map(|open| open.shares.iter());
             (id, shares.map(|shares| shares.map(|(node, share)| (*node, share.vote)).collect()))
@@ -235,7 +235,7 @@ fn outcome(call: &Call<'_>) -> Option<usize> {
     let case = Recovery::of(call)?;
     let sent_choice = call.sent::<Message>().into_iter().find_map(|(_, message)| match *message {
         Message::Outcome { id, commit } if id == case.id => Some(if commit { COMMIT } else { ABORT }),
-        Message::Inquire { id } if id == case.id => Some(WAIT),
+        Message::Inquiry { id } if id == case.id => Some(WAIT),
         _ => None,
     });
     match call.state_after::<Actor>()? {

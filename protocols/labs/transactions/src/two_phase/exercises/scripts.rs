@@ -6,7 +6,7 @@ use sim::prelude::*;
 /// n1 coordinates n2 and n3. A transfer that starts at time t has its PREPAREs in flight at t + 35 ms, its votes at t + 47 ms
 /// and its COMMITs at t + 60 ms.
 const SETTINGS: &str = "coordinators=1 shards=2 accounts=2 clients=4 load=off latency_min=10ms latency_max=10ms \
-                        sync_min=2ms sync_max=2ms ask=100ms cooperative=off timeout=60s give_up=600s";
+                        sync_min=2ms sync_max=2ms inquiry_interval=100ms cooperative=off timeout=60s client_deadline=600s";
 const TRANSFER_INTERVAL_MS: u64 = 100;
 
 /// Runs up to `max_earlier` transfers, and then the interrupted one. `faults` is given a participant, and returns commands with

@@ -104,7 +104,7 @@ impl LockHistory {
                         history.transactions.insert(*id, transaction);
                     }
                 }
-                Fact::Worked { id, locked } => {
+                Fact::Executed { id, locked } => {
                     for account in history.accounts_used(*id, node, settings) {
                         history.reads.push(Read { id: *id, account, moment, is_locked: *locked });
                         if *locked {
@@ -160,7 +160,7 @@ impl LockHistory {
                     history.set_status(*id, Status::Reported(at, total_balance(balances)))
                 }
                 // A restart keeps only the locks of prepared transactions.
-                Fact::Keeps { .. } => {
+                Fact::ParticipantStarted { .. } => {
                     history.release(at, |claim| is_here(claim) && !prepared.contains_key(&(claim.id, node)));
                 }
                 _ => {}
@@ -222,9 +222,7 @@ impl LockHistory {
     }
 
     pub fn is_audit(&self, id: TransactionId) -> bool {
-        self.transactions
-            .get(&id)
-            .is_some_and(|transaction| transaction.request == BankRequest::AuditBalances)
+        self.transactions.get(&id).is_some_and(|transaction| transaction.request == BankRequest::Read)
     }
 }
 
@@ -233,14 +231,14 @@ impl Transaction {
     pub fn describe(&self) -> String {
         match self.request {
             BankRequest::Transfer { .. } => format!("{}'s transfer", self.client),
-            BankRequest::AuditBalances => format!("{}'s audit", self.client),
+            BankRequest::Read => format!("{}'s audit", self.client),
         }
     }
 }
 
 fn request_of(operation: &OperationRecord) -> Option<BankRequest> {
     match &operation.input[..] {
-        [] => Some(BankRequest::AuditBalances),
+        [] => Some(BankRequest::Read),
         [Value::Text(from), Value::Text(to), Value::Int(amount)] => Some(BankRequest::Transfer {
             from: Account::from_name(from)?,
             to: Account::from_name(to)?,

@@ -39,7 +39,7 @@ pub(super) fn draw(cluster: &Cluster<'_, TwoPhaseCommit>, past: &TraceSoFar<'_>)
     let votes = logs.iter().flat_map(|(node, log)| log.prepared.iter().map(|(id, it)| (it.age, *id, *node)));
     let in_doubt = votes.min().map(|(_, id, node)| (id, node));
     let anomaly = past.violation().and_then(|violation| {
-        let stuck = in_doubt.filter(|_| violation.id == Invariant::InDoubtResolved.name());
+        let stuck = in_doubt.filter(|_| violation.id == Invariant::Termination.name());
         find_first_anomaly(&facts, cluster.settings).or(stuck.map(|(id, node)| {
             let description =
                 format!("Participant {node} is stuck in doubt about transaction {id}, and keeps its locks.");
@@ -116,7 +116,7 @@ struct YesVote<'a> {
 /// after voting yes. If there is none, it returns the earliest lost prepare record, lost update or audit with a wrong total.
 fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<Anomaly> {
     let total = settings.account_placement().total_money();
-    let tells_early = settings.potholes.tell_before_logging;
+    let tells_early = settings.potholes.announce_before_logging;
     let (mut votes, mut commits, mut aborts): (Vec<YesVote<'_>>, _, _) = (Vec::new(), Vec::new(), Vec::new());
     let (mut written, mut first) = (Vec::new(), None);
     for &(at, node, fact) in facts {
@@ -140,7 +140,7 @@ fn find_first_anomaly(facts: &RecordedFacts<'_>, settings: &Settings) -> Option<
                 votes.swap_remove(index);
                 aborts.push((*id, node, *why));
             }
-            (Fact::Keeps { .. }, _) => {
+            (Fact::ParticipantStarted { .. }, _) => {
                 let lost = votes.iter().find(|vote| vote.node == node && vote.prepared_since != at);
                 let describe = |id| {
                     format!("Participant {node} voted yes on {id}, then lost its prepare record in a crash.")
@@ -269,17 +269,17 @@ fn draw_node_states_for_transaction(
         let is_now = here.is_some_and(|it| it.occurred_at == Some(at));
         let blamed = |style| if here.is_some() { Violation } else { style };
         let (text, style) = match fact {
-            Fact::Coordinates { .. } if node == id.coordinator && volatile => ("record lost", Faint),
-            Fact::Keeps { .. } if is_now => ("vote lost", Violation),
+            Fact::CoordinatorStarted { .. } if node == id.coordinator && volatile => ("record lost", Faint),
+            Fact::ParticipantStarted { .. } if is_now => ("vote lost", Violation),
             _ if transaction_of_fact(fact) != Some(id) => continue,
             Fact::Begun { .. } => ("executing", Faint),
-            Fact::Asks { .. } => ("voting", Plain),
+            Fact::PrepareSent { .. } => ("voting", Plain),
             Fact::Decided { commit: true, .. } => ("logging commit", Pending),
             Fact::Logged { .. } => ("decision: commit", Leader),
             Fact::Decided { .. } => ("decision: abort", Plain),
             Fact::Read { .. } => ("audit done", blamed(Plain)),
             Fact::Waits { .. } => ("waits for a lock", Pending),
-            Fact::Worked { locked, .. } => (if *locked { "locked" } else { "no locks" }, Faint),
+            Fact::Executed { locked, .. } => (if *locked { "locked" } else { "no locks" }, Faint),
             Fact::Voted { vote: Vote::ReadOnly, .. } => ("read-only", Plain),
             Fact::Prepared { .. } | Fact::Recovered { .. } => ("in doubt", InTransition),
             Fact::Committed { .. } if is_now => ("overwrote a commit", Violation),
@@ -291,7 +291,7 @@ fn draw_node_states_for_transaction(
             }
         };
         if node == id.coordinator {
-            let undecided = matches!(fact, Fact::Begun { .. } | Fact::Asks { .. });
+            let undecided = matches!(fact, Fact::Begun { .. } | Fact::PrepareSent { .. });
             volatile = undecided || matches!(fact, Fact::Decided { commit: true, .. });
             is_over = !volatile;
         }
@@ -316,8 +316,10 @@ fn forced_record(fact: &Fact) -> Option<&'static str> {
 fn transaction_of_fact(fact: &Fact) -> Option<TransactionId> {
     use Fact::*;
     match fact {
-        Begun { id, .. } | Asks { id } | Decided { id, .. } | Logged { id } | Read { id, .. } => Some(*id),
-        Worked { id, .. } | Waits { id, .. } | Died { id, .. } | Voted { id, .. } => Some(*id),
+        Begun { id, .. } | PrepareSent { id } | Decided { id, .. } | Logged { id } | Read { id, .. } => {
+            Some(*id)
+        }
+        Executed { id, .. } | Waits { id, .. } | Died { id, .. } | Voted { id, .. } => Some(*id),
         Prepared { id, .. } | Committed { id, .. } | Aborted { id, .. } | Recovered { id } => Some(*id),
         Inquires { id } | Presumed { id, .. } | Helped { id, .. } => Some(*id),
         _ => None,
@@ -329,7 +331,7 @@ fn label_for_message_kind(kind: &'static str) -> Option<&'static str> {
         "prepare" => Some("PREPARE"),
         "commit" => Some("COMMIT"),
         "abort" => Some("ABORT"),
-        "inquire" => Some("inquiry"),
+        "inquiry" => Some("inquiry"),
         "read" => Some("audit"),
         "vote" | "transfer" | "reply" => Some(kind),
         _ => None,

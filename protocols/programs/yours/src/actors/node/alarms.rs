@@ -24,14 +24,14 @@ impl Node {
         let Some(deadlines) = self.python().map(|python| python.deadlines()) else { return };
         let now = context.monotonic_time();
         for position in 0..std::mem::take(&mut self.separate_alarms) {
-            context.cancel_timer(Timer::Own(FIRST_INDEX + position));
+            context.cancel_timer(Timer::Timer(FIRST_INDEX + position));
         }
         let Some(shared) = self.timer_named(ALARM_TIMER) else { return };
 
         if context.is_taking_moves() {
             context.cancel_timer(shared);
             for (index, deadline) in (FIRST_INDEX..u16::MAX).zip(deadlines) {
-                context.set_timer(Timer::Own(index), deadline.since(now));
+                context.set_timer(Timer::Timer(index), deadline.since(now));
                 self.separate_alarms += 1;
             }
         } else if let Some(earliest) = deadlines.into_iter().min() {

@@ -113,7 +113,7 @@ impl Monitor {
             // Slow convergence explains only a sum that leaves additions out.
             let report_read =
                 if is_explained { Convergence::report_miss } else { Convergence::report_wrong_read };
-            report_read(convergence, Invariant::CounterMatchesAdditions, sentence, report);
+            report_read(convergence, Invariant::CounterAccuracy, sentence, report);
             report.concerns(&[client, node]);
         }
 

@@ -27,8 +27,7 @@ impl ElectionMonitor {
             Some(configured) => configured.algorithm,
             None => &crate::LAB,
         };
-        let invariant =
-            lab.invariants().iter().position(|it| it.name == Invariant::OneLeaderPerTerm.name())?;
+        let invariant = lab.invariants().iter().position(|it| it.name == Invariant::ElectionSafety.name())?;
         settings.election_safety.then(|| Self {
             invariant,
             groups: Arc::new(crate::actors::groups::electorates(settings)),

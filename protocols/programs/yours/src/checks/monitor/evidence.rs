@@ -95,8 +95,8 @@ impl Monitor {
     pub(super) fn convergence_doubt(&self) -> Option<Doubt> {
         let node = self.evidence.stale_nodes.iter().next().filter(|_| !self.evidence.has_due_read)?;
         let invariant = match self.workload.is_counter_workload() {
-            true => Invariant::CounterMatchesAdditions,
-            false => Invariant::NoLostWrites,
+            true => Invariant::CounterAccuracy,
+            false => Invariant::NoLostValues,
         };
         let reason = format!(
             "{node}'s latest read did not match the acknowledged writes. Nodes have {} without faults to converge (convergence_time), and no \
@@ -109,6 +109,6 @@ impl Monitor {
     pub(super) fn availability_doubt(&self) -> Option<Doubt> {
         let reason = "No request has succeeded, but too few have failed to count as a violation. Run for longer, with more requests.";
         (self.evidence.has_unprovoked_failure && !self.evidence.has_success)
-            .then(|| Doubt::premature(Invariant::RequestsServedAfterHealing, reason.to_owned()))
+            .then(|| Doubt::premature(Invariant::Availability, reason.to_owned()))
     }
 }

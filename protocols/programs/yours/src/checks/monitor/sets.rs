@@ -95,7 +95,7 @@ impl Monitor {
             let sentence = format!(
                 "the value {value} was acknowledged, but it is missing from {node}'s response to {client}'s read"
             );
-            convergence.report_miss(Invariant::NoLostWrites, sentence, report);
+            convergence.report_miss(Invariant::NoLostValues, sentence, report);
             report.concerns(&(value.to_plain_text(), client, node));
         }
     }

@@ -59,7 +59,7 @@ impl<'a> Circle<'a> {
 
         let start = past.scene_start().unwrap_or(sim::Time(past.now().0.saturating_sub(ROUTE_LIFETIME.0)));
         let line = past.facts::<Fact>((start, past.now())).rev().find_map(|(.., fact)| match fact {
-            Fact::Says { text, .. } => text.strip_prefix(word)?.strip_prefix(' '),
+            Fact::Logs { text, .. } => text.strip_prefix(word)?.strip_prefix(' '),
             _ => None,
         });
         let names = line.unwrap_or_default().split(|letter: char| !letter.is_alphanumeric());

@@ -150,7 +150,7 @@ fn add_timeouts(lane: &mut Lane, past: &TraceSoFar<'_>, server: ActorId, period:
     let mut is_seeking_votes = false;
     for (at, _, _, fact) in facts {
         match fact {
-            Fact::PreCandidate { .. } | Fact::Candidate { .. } => {
+            Fact::Precandidate { .. } | Fact::Candidate { .. } => {
                 if !is_seeking_votes && lane.points.len() < MAX_BARS {
                     lane.points.push((at, DiagramItem::new("times out", ItemStyle::Plain)));
                 }

@@ -68,7 +68,7 @@ impl<'a> KeyLog<'a> {
         let mut written = Vec::new();
         let mut starts = Vec::new();
         for (position, logged) in facts.iter().enumerate() {
-            if let Fact::Asked { key: other, value, .. } = logged.fact {
+            if let Fact::RequestSent { key: other, value, .. } = logged.fact {
                 written.extend(value.as_deref());
                 starts.extend((other == key).then_some(position));
             }
@@ -92,7 +92,7 @@ impl<'a> KeyLog<'a> {
             Fact::Stored { key, text } | Fact::Hinted { key, text, .. } if *key == self.key => {
                 Some(Some(&**text))
             }
-            Fact::Forgot { key, .. } | Fact::HandedOver { key } if *key == self.key => Some(None),
+            Fact::Purged { key, .. } | Fact::HandedOver { key } if *key == self.key => Some(None),
             Fact::Recovered { keys: 0, .. } => Some(None),
             _ => None,
         });
@@ -109,7 +109,7 @@ impl<'a> KeyLog<'a> {
 /// Follows the request whose first fact is at `start`, until it ends.
 fn follow_request<'a>(facts: &[LoggedFact<'a>], start: usize) -> Option<Request<'a>> {
     let LoggedFact { at, actor: client, event, fact } = facts[start];
-    let Fact::Asked { node, reads, value, text: label, .. } = fact else { return None };
+    let Fact::RequestSent { node, reads, value, text: label, .. } = fact else { return None };
     let mut request = Request {
         client,
         contacted: *node,
@@ -134,9 +134,9 @@ fn follow_request<'a>(facts: &[LoggedFact<'a>], start: usize) -> Option<Request<
             }
             _ if logged.actor != client => continue,
             Fact::Refused { .. } => Outcome::Refused,
-            Fact::Answered { answer, .. } => Outcome::Answered(answer),
+            Fact::ResponseReceived { answer, .. } => Outcome::Answered(answer),
             // A client that has crashed starts its next request without ending this one.
-            Fact::GaveUp { .. } | Fact::Asked { .. } => Outcome::GaveUp,
+            Fact::GaveUp { .. } | Fact::RequestSent { .. } => Outcome::GaveUp,
             _ => continue,
         };
         request.event = logged.event;

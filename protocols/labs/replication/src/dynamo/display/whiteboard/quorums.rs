@@ -28,7 +28,7 @@ impl<'a> Request<'a> {
     fn latest(facts: &[TimedFact<'a>], key: &Key, is_read: bool) -> Option<Self> {
         let mut earlier = facts.iter().copied().enumerate().rev();
         let (ended, client, answer, learned) = earlier.find_map(|(_, (at, client, fact))| match fact {
-            Fact::Answered { key: other, answer, learned, .. }
+            Fact::ResponseReceived { key: other, answer, learned, .. }
                 if other == key && matches!(learned, ResponseVersionInfo::Saw(..)) == is_read =>
             {
                 Some((at, client, &**answer, learned))
@@ -41,8 +41,8 @@ impl<'a> Request<'a> {
             }
             _ => None,
         })?;
-        let (first_fact, (started, ..)) =
-            earlier.find(|(_, (_, actor, fact))| *actor == client && matches!(fact, Fact::Asked { .. }))?;
+        let (first_fact, (started, ..)) = earlier
+            .find(|(_, (_, actor, fact))| *actor == client && matches!(fact, Fact::RequestSent { .. }))?;
         Some(Self { first_fact, started, duration: ended.since(started), answer, learned, responders })
     }
 
@@ -129,13 +129,12 @@ pub(super) fn panel(
         .with_subject("key", key)
         .with_note(&overlap, Plain);
     // Where timestamps pick a winner, a read may rightly leave out an acknowledged write.
-    let is_judged = settings.conflicts == ConflictResolution::KeepSiblings;
+    let is_judged = settings.conflicts == ConflictResolution::Siblings;
     if let Some((read, write)) = read.zip(write).filter(|_| is_judged) {
         let answer = read.answer;
         panel.notes.push(if read.has_missed(&write) {
             let text = format!("Stale read: it returned “{answer}”, and missed an acknowledged write.");
-            let style =
-                alarm_style(past, &[Invariant::FreshReadsDespiteFaults, Invariant::FaultFreeReadsFresh]);
+            let style = alarm_style(past, &[Invariant::FreshReads, Invariant::FreshReadsWithoutFaults]);
             DiagramItem::new(&text, style).with_words("verdict stale")
         } else {
             let text = format!("Fresh read: it returned “{answer}”.");

@@ -28,7 +28,7 @@ impl Write<'_> {
 pub(super) fn panel(past: &TraceSoFar<'_>, key: &Key) -> Panel {
     let facts = past.facts_with_events::<Fact>((Time::ZERO, past.time_in_view())).rev();
     let made = facts.filter_map(|(at, coordinator, _, fact)| {
-        let Fact::Made { key: other, text, timestamp, .. } = fact else { return None };
+        let Fact::VersionCreated { key: other, text, timestamp, .. } = fact else { return None };
         let stamp = timestamp.filter(|_| other == key)?;
         let offset = i64::try_from(stamp.signed_nanos() - i128::from(at.0)).ok()?;
         Some(Write { at, coordinator, value: text, offset })
@@ -124,7 +124,7 @@ fn verdict(past: &TraceSoFar<'_>, first: &Write<'_>, second: &Write<'_>) -> Diag
         std::cmp::Ordering::Less => {
             let text =
                 format!("Lost write: “{new}” came {gap} later but has the lower timestamp, so “{old}” wins.");
-            (text, alarm_style(past, &[Invariant::AckedWriteSurvives]), "lost")
+            (text, alarm_style(past, &[Invariant::Durability]), "lost")
         }
     };
     DiagramItem::new(&text, style).with_words("verdict").with_words(word)

@@ -26,7 +26,7 @@ struct Version<'a> {
 fn latest_versions<'a>(log: &KeyLog<'a>) -> Vec<Version<'a>> {
     let mut versions: Vec<Version<'a>> = Vec::new();
     for logged in log.facts.iter().rev() {
-        let Fact::Made { key, text, dot, read, past, .. } = logged.fact else { continue };
+        let Fact::VersionCreated { key, text, dot, read, past, .. } = logged.fact else { continue };
         // A retry creates the same version again.
         if *key == log.key && versions.iter().all(|other| other.dot != *dot) {
             versions.insert(
@@ -55,7 +55,7 @@ pub(super) fn panel(cluster: &Cluster<'_, DynamoLab>, past: &TraceSoFar<'_>, log
     let is_current =
         |version: &Version<'_>| versions.iter().all(|other| !other.superseded.contains(version.dot));
     let has_siblings = versions.iter().filter(|version| is_current(version)).count() > 1;
-    let alarm = alarm_style(past, &[Invariant::AckedWriteSurvives]);
+    let alarm = alarm_style(past, &[Invariant::Durability]);
 
     let mut graph = Graph { layout: GraphLayout::FixedGrid, ..Graph::default() };
     for version in &versions {

@@ -34,23 +34,22 @@ impl WhiteboardScene<'_> {
     pub(super) fn find_anomaly(&self) -> Option<Anomaly> {
         let is_past = self.trace_so_far.violation()?.at != self.trace_so_far.time_in_view();
         let is = |invariant: Invariant| is_showing_violation_of(self.trace_so_far, invariant.name());
-        if is(Invariant::NoRecordSkipped) {
+        if is(Invariant::AtLeastOnce) {
             self.find_skipped_record()
-        } else if is(Invariant::RecordsAppendedOnce) {
+        } else if is(Invariant::IdempotentWrites) {
             (1..=self.cluster.settings.partitions).find_map(|partition| self.find_duplicate_record(partition))
         } else {
-            self.find_lost_record().or_else(|| {
-                self.find_reprocessed_record().filter(|_| is_past || is(Invariant::RecordProcessedAtMostOnce))
-            })
+            self.find_lost_record()
+                .or_else(|| self.find_reprocessed_record().filter(|_| is_past || is(Invariant::AtMostOnce)))
         }
     }
 
     fn find_reprocessed_record(&self) -> Option<Anomaly> {
         let (mut ends, mut found) = ([0; 4], None);
         for (index, (at, second, fact)) in self.recent_facts.iter().enumerate() {
-            let Fact::Done { value, partition, offset, .. } = fact else { continue };
+            let Fact::Processed { value, partition, offset, .. } = fact else { continue };
             let end = ends.get_mut(usize::from(*partition))?;
-            let is_same = |other: &Fact| matches!(other, Fact::Done { value: v, partition: p, offset: o, .. } if (v, p, o) == (value, partition, offset));
+            let is_same = |other: &Fact| matches!(other, Fact::Processed { value: v, partition: p, offset: o, .. } if (v, p, o) == (value, partition, offset));
             if *offset < *end
                 && *at <= self.trace_so_far.time_in_view()
                 && let Some((_, first, _)) =
@@ -69,16 +68,16 @@ impl WhiteboardScene<'_> {
     }
 
     /// Finds a record that the consumer group skipped: a consumer committed an offset past it, and no consumer processed it.
-    /// Returns the earliest one in `recent_facts`, and always `None` without the injected bug `commit_before_work`.
+    /// Returns the earliest one in `recent_facts`, and always `None` without the injected bug `commit_before_processing`.
     fn find_skipped_record(&self) -> Option<Anomaly> {
-        if !self.cluster.settings.potholes.commit_before_work {
+        if !self.cluster.settings.potholes.commit_before_processing {
             return None;
         }
         self.recent_facts.iter().find_map(|(.., fact)| {
             let Fact::Committed { partition, offset: next, node } = **fact else { return None };
             let offset = next.checked_sub(1)?;
             let is_done = |fact: &Fact| {
-                matches!(*fact, Fact::Done { partition: p, offset: o, .. } if (p, o) == (partition, offset))
+                matches!(*fact, Fact::Processed { partition: p, offset: o, .. } if (p, o) == (partition, offset))
             };
             if self.latest_facts().any(|(.., other)| is_done(other)) {
                 return None;
@@ -94,7 +93,7 @@ impl WhiteboardScene<'_> {
 
     fn find_lost_record(&self) -> Option<Anomaly> {
         self.recent_facts.iter().find_map(|(_, client, fact)| {
-            let Fact::Answered { text, node, learned: Some(learned), .. } = fact else { return None };
+            let Fact::ResponseReceived { text, node, learned: Some(learned), .. } = fact else { return None };
             let (partition, offset) = (learned.partition, learned.offset);
             let leader = self.leader_of(partition).filter(|_| learned.is_produce_ack)?;
             if self.log_and_watermark(leader, partition).0.get(offset).is_some_and(|record| record.by == learned.producer_and_request) {

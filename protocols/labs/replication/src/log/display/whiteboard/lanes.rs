@@ -58,7 +58,7 @@ impl WhiteboardScene<'_> {
                     let bar = group_generation_bar(*generation, &join_as_prose_list(members.iter()));
                     builder.replace_bar(*at, bar);
                 }
-                Fact::Silent { node } => {
+                Fact::SessionExpired { node } => {
                     builder.replace_bar(*at, Some(DiagramItem::new("rebalance", InTransition)));
                     // Labels are placed in order, and a timeout matters more than a commit.
                     let timeout = DiagramItem::new(&format!("{node} timed out"), InTransition);
@@ -91,9 +91,9 @@ impl WhiteboardScene<'_> {
                     builder.replace_bar(*at, owns.or(Some(DiagramItem::new("idle", Faint))));
                 }
                 Fact::Generation { .. } => builder.replace_bar(*at, None),
-                Fact::Silent { node } if *node == id => builder.replace_bar(*at, None),
+                Fact::SessionExpired { node } if *node == id => builder.replace_bar(*at, None),
                 _ if !(period.0..=period.1).contains(at) => {}
-                Fact::Done { value, partition, offset, .. } if *actor == id => {
+                Fact::Processed { value, partition, offset, .. } if *actor == id => {
                     let item = match self.anomaly_at(*partition, *offset) {
                         Some(ReprocessedAt(again)) if again == *at => {
                             DiagramItem::new(&format!("{value} again"), Violation)
@@ -115,7 +115,8 @@ impl WhiteboardScene<'_> {
                 _ => {}
             }
         }
-        let is_rebalance = |fact: &Fact| matches!(fact, Fact::Generation { .. } | Fact::Silent { .. });
+        let is_rebalance =
+            |fact: &Fact| matches!(fact, Fact::Generation { .. } | Fact::SessionExpired { .. });
         if let Some(Actor::Consumer(consumer)) = self.cluster.actor_state(id)
             && !consumer.tasks.is_empty()
             && !self.recent_facts.iter().any(|(.., fact)| is_rebalance(fact))
@@ -135,14 +136,14 @@ impl WhiteboardScene<'_> {
         let mut producers = Lane::new(DiagramItem::new("producers", Plain));
         for (at, _, fact) in self.recent_facts.iter().filter(|(at, ..)| (period.0..=period.1).contains(at)) {
             let item = match fact {
-                Fact::Answered { text, learned: Some(it), .. }
+                Fact::ResponseReceived { text, learned: Some(it), .. }
                     if it.is_produce_ack && it.partition == partition =>
                 {
                     let is_lost = self.anomaly_at(partition, it.offset) == Some(AckedRecordLost);
                     let style = if is_lost { Violation } else { Plain };
                     DiagramItem::new(&format!("{} acked", produced_value(text)), style)
                 }
-                Fact::Retried { text, .. } if text.starts_with("send") => {
+                Fact::Retried { text, .. } if text.starts_with("send") && !text.contains(" and ") => {
                     DiagramItem::new("retry", InTransition)
                 }
                 _ => continue,
@@ -167,7 +168,7 @@ impl WhiteboardScene<'_> {
                 {
                     builder.replace_bar(*at, (!lags).then(|| DiagramItem::new("out of sync", InTransition)));
                 }
-                Fact::Cut { partition, .. } if (*partition, *actor) == (shown, id) => {
+                Fact::Truncated { partition, .. } if (*partition, *actor) == (shown, id) => {
                     builder.lane.points.push((*at, DiagramItem::new("truncates", InTransition)));
                 }
                 Fact::Appended { value, offset, partition } if (*partition, *actor) == (shown, id) => {

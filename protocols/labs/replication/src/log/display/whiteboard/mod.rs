@@ -38,7 +38,7 @@ struct WhiteboardScene<'a> {
 
 pub(crate) fn draw(cluster: &Cluster<'_, KafkaLogLab>, trace_so_far: &TraceSoFar<'_>) -> Whiteboard {
     let is_routine =
-        |it: &Fact| matches!(it, Fact::Copied { .. } | Fact::Watermark { .. } | Fact::Asked { .. });
+        |it: &Fact| matches!(it, Fact::Replicated { .. } | Fact::Watermark { .. } | Fact::RequestSent { .. });
     let recent_facts =
         trace_so_far.facts(anomaly_search_period(trace_so_far)).filter(|(.., it)| !is_routine(it)).collect();
     let (metadata, coordinator_state) = (current_metadata(cluster), coordinator_state(cluster));
@@ -158,7 +158,7 @@ impl WhiteboardScene<'_> {
     fn acked_records_row(&self, partition: u16, shown_offsets: &Range<u64>) -> GridRow {
         let mut row = empty_row(DiagramItem::new("acked to producer", Faint), shown_offsets);
         for (_, client, fact) in self.latest_facts() {
-            if let Fact::Answered { text, learned: Some(learned), .. } = fact
+            if let Fact::ResponseReceived { text, learned: Some(learned), .. } = fact
                 && learned.is_produce_ack
                 && learned.partition == partition
                 && let Some(cell) = cell_at(&mut row, shown_offsets, learned.offset)
@@ -228,7 +228,7 @@ impl WhiteboardScene<'_> {
             }
         }
         for (_, _, fact) in self.latest_facts().filter(|(_, actor, _)| *actor == id) {
-            if let Fact::Done { partition: of, offset, .. } = fact
+            if let Fact::Processed { partition: of, offset, .. } = fact
                 && *of == partition
                 && let Some(cell) = cell_at(&mut row, shown_offsets, *offset)
             {

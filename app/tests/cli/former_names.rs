@@ -1,15 +1,13 @@
-//! Options accept an alias wherever they accept an ID, and JSON gives the titles.
+//! Options accept a former name wherever they accept the current one, and JSON gives the titles.
 
 use sim::names::NameKind;
 
 use super::*;
 
 #[test]
-fn aliases_give_the_same_trace_hash_and_link_as_ids() {
+fn former_names_give_the_same_trace_hash_and_link_as_current_ones() {
     let folder = Folder::new();
     let script = folder.file("script");
-    let id = "read_without_asking=on";
-    let alias = catalog::lab("raft").unwrap().names().format_setting_with_aliases(id);
     let run = |set: &str, at: &str, scripted: &str| {
         std::fs::write(&script, scripted).unwrap();
         let (_, run) =
@@ -20,14 +18,14 @@ fn aliases_give_the_same_trace_hash_and_link_as_ids() {
         run(
             "processing_time=1ms",
             "1s partition n1 | n2 n3",
-            &format!("1.5s set {alias}\n2s reconnect\n2s reseed 4")
+            "1.5s set unconfirmed_reads=on\n2s reconnect\n2s reseed 4"
         ),
-        run("work=1ms", "1s cut n1 | n2 n3", &format!("1.5s set {id}\n2s mend\n2s redraw 4")),
+        run("work=1ms", "1s cut n1 | n2 n3", "1.5s set read_without_asking=on\n2s mend\n2s redraw 4"),
     );
 }
 
 #[test]
-fn a_picture_is_the_same_with_aliases_and_titles() {
+fn a_picture_is_the_same_with_former_names_and_titles() {
     let folder = Folder::new();
     let file = folder.file("a.png");
     let lab = catalog::lab("raft").unwrap();
@@ -45,17 +43,46 @@ fn a_picture_is_the_same_with_aliases_and_titles() {
 }
 
 #[test]
-fn break_accepts_the_alias_of_every_guarantee() {
+fn break_accepts_the_original_name_of_every_guarantee() {
     let lab = catalog::lab("raft").unwrap();
     for invariant in
         lab.invariants().iter().filter(|invariant| invariant.mode == sim::lab::InvariantMode::Always)
     {
-        let word = lab.names().alias_or_id(NameKind::Guarantee, invariant.name);
-        let (_, search) = json(&["break", "raft", "--guarantee", word, "--budget", "0s", "--json"]);
+        let word = lab.names().original_id(NameKind::Guarantee, invariant.name).replace(' ', "-");
+        let (_, search) = json(&["break", "raft", "--guarantee", &word, "--budget", "0s", "--json"]);
         assert_eq!(search["guarantee"], invariant.name);
         assert_eq!(search["title"], *run::verdict::guarantees::describe_guarantee(lab, invariant.name).title);
-        assert_eq!(search["alias"].as_str(), Some(word).filter(|word| *word != invariant.name));
     }
+}
+
+#[test]
+fn each_former_name_is_listed_with_its_replacement() {
+    let words = |line: &str| line.split_whitespace().collect::<Vec<_>>().join(" ");
+    let lines = Vec::from_iter(say(&["former-names", "sharding"]).out.lines().map(words));
+    assert!(lines.contains(&"sharding setting points → virtual_nodes".to_owned()), "{lines:#?}");
+    assert!(lines.contains(&"* command cut → partition".to_owned()));
+    assert!(lines.iter().all(|line| !line.starts_with("raft")));
+
+    let (_, all) = json(&["former-names", "--json"]);
+    let vote =
+        serde_json::json!({ "lab": "raft", "kind": "message", "former": "vote", "current": "request-vote" });
+    assert!(all["names"].as_array().unwrap().contains(&vote));
+    assert_eq!(say(&["former-names", "rafft"]).code, EXIT_INVALID_REQUEST);
+}
+
+#[test]
+fn former_names_are_refused_on_request() {
+    let exit_code = |choice: &str| {
+        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_potholes"));
+        command
+            .args(["run", "raft", "--for", "1ms", "--set", "sticky=off"])
+            .env("POTHOLES_FORMER_NAMES", choice);
+        command.output().unwrap().status.code()
+    };
+    assert_eq!(
+        [exit_code(""), exit_code("refuse")],
+        [Some(EXIT_OK.into()), Some(EXIT_INVALID_REQUEST.into())]
+    );
 }
 
 #[test]

@@ -1,10 +1,11 @@
-//! Conditions, lessons and assignments accept both an ID and its alias, and both the released and the current wording of a text.
+//! Conditions, lessons and assignments accept both a name and its former names, and both the released and the current wording of a text.
 
 use lessons::assignment::{Grade, Grader};
 use lessons::check::{self, warnings};
 use lessons::condition::ConditionEventWindow;
 use lessons::{Assignment, Condition, Lesson};
 use run::{Playback, PlaybackProgress, Run};
+use sim::names::{NameKind, refusing_former_names};
 use sim::{RunPosition, Time};
 
 fn parse(lines: &str) -> Run {
@@ -52,7 +53,7 @@ fn assert_value(playback: &Playback, expression: &str, spellings: &[&str], other
 }
 
 #[test]
-fn settings_and_choices_have_aliases() {
+fn settings_and_choices_have_former_names() {
     let playback = paused_holder("set ttl=1s\n", 0);
     for setting in ["param(ttl)", "param(lock_ttl)"] {
         assert_value(&playback, setting, &["1s"], &["2s"]);
@@ -66,7 +67,7 @@ fn settings_and_choices_have_aliases() {
 }
 
 #[test]
-fn guarantees_have_aliases() {
+fn guarantees_have_former_names() {
     let fenced = paused_holder("", 5_000);
     assert_all(&fenced, true, &["holds(fencing)", "holds(newest-holder-wins)"]);
     assert_all(&fenced, false, &["broken(fencing)", "broken(newest-holder-wins)"]);
@@ -80,7 +81,7 @@ fn guarantees_have_aliases() {
 }
 
 #[test]
-fn facts_messages_and_commands_have_aliases() {
+fn facts_messages_and_commands_have_former_names() {
     let playback = paused_holder("", 7_000);
     let happened = [
         "fact(gives, n2) and fact(granted, n2)",
@@ -120,7 +121,7 @@ fn the_values_of_facts_match_in_both_wordings() {
 }
 
 #[test]
-fn fields_have_aliases_and_their_values_match_in_both_wordings() {
+fn fields_have_former_names_and_their_values_match_in_both_wordings() {
     let playback = paused_holder("", 1_000);
     for field in ["field(n1, newest)", "field(n1, highest-token)"] {
         assert_value(&playback, field, &["1"], &["2"]);
@@ -153,9 +154,9 @@ fn table_columns_and_entries_match_in_both_wordings() {
 }
 
 #[test]
-fn roles_have_aliases() {
+fn roles_have_former_names() {
     let playback = at(Run::new(catalog::lab("sharding").unwrap()), 500);
-    let has_role = |actor: &&sim::view::ActorView| actor.role.is_some_and(|role| role.label == "map");
+    let has_role = |actor: &&sim::view::ActorView| actor.role.is_some_and(|role| role.label == "metadata");
     let view = playback.view();
     let service = view.actors.iter().find(has_role).expect("a metadata service").id;
     let other = view.actors.iter().find(|actor| actor.role.is_some() && !has_role(actor)).unwrap().id;
@@ -164,7 +165,7 @@ fn roles_have_aliases() {
 }
 
 #[test]
-fn a_lesson_may_be_written_with_aliases() {
+fn a_lesson_may_be_written_with_either_name() {
     let text = "---\ntitle: T\nlab: lock load=off lock_ttl=1s store=fencing\n---\n\
         ## Partition {#partition}\nPartition n1.\nfirst: wait 10ms\ndo: partition n1 | c1\nuntil: did(partition) and cut(n1, c1)\n\
         ## Reconnect {#reconnect}\nReconnect n1.\ndo: reconnect\nuntil: not cut(n1, c1)\n\
@@ -182,7 +183,7 @@ fn assignment(header: &str) -> Assignment {
     Assignment::parse("t.md", &text).unwrap_or_else(|wrong| panic!("{wrong}"))
 }
 
-/// Grades the given run with these settings and commands, whose aliases are left unresolved.
+/// Grades the given run with these settings and commands, whose names are left as they are.
 fn grade(assignment: &Assignment, settings: &[&str], commands: &[&str]) -> Grade {
     let mut run = assignment.given.as_ref().unwrap().run.clone();
     settings.iter().for_each(|setting| run.parameters.assign(setting).unwrap());
@@ -201,20 +202,20 @@ fn grade(assignment: &Assignment, settings: &[&str], commands: &[&str]) -> Grade
 }
 
 #[test]
-fn an_assignment_means_the_same_with_aliases_as_with_ids() {
+fn an_assignment_means_the_same_with_former_names() {
     let meaning = |header| {
         let Assignment { breaks, keeps, kinds, given, solution, .. } = assignment(header);
         (breaks, keeps, kinds, given, solution)
     };
-    let with_aliases = "at: 1s partition n1 | c1\nat: 2s set no_fencing=on\nfaults: partition, byzantine\n\
+    let current = "at: 1s partition n1 | c1\nat: 2s set no_fencing=on\nfaults: partition, byzantine\n\
         change: potholes, lock_ttl\nbreaks: fencing\nkeeps: mutual-exclusion\nsolution: 3s byzantine c1 forge-token\n";
-    let with_ids = "at: 1s cut n1 | c1\nat: 2s set no_numbers=on\nfaults: cut, lie\n\
+    let former = "at: 1s cut n1 | c1\nat: 2s set no_numbers=on\nfaults: cut, lie\n\
         change: mistakes, ttl\nbreaks: newest-holder-wins\nkeeps: a-lease-lasts\nsolution: 3s lie c1 intruder\n";
-    assert_eq!(meaning(with_aliases), meaning(with_ids));
+    assert_eq!(meaning(current), meaning(former));
 }
 
 #[test]
-fn an_assignment_written_from_a_run_uses_aliases_and_reads_back() {
+fn an_assignment_written_from_a_run_uses_current_names_and_reads_back() {
     let run = parse("lab lock 1\nset ttl=1s\nset store=blind\nat 1s cut n1 | c1\n");
     let text = Assignment::generate_assignment_file_text(&run, "T", "down(n1)", None);
     assert!(
@@ -222,14 +223,14 @@ fn an_assignment_written_from_a_run_uses_aliases_and_reads_back() {
         "{text}"
     );
     assert_eq!(Assignment::parse("t.md", &text).unwrap().given.unwrap().run, run);
-    for slip in ["lock_tll", "tttl"] {
+    for slip in ["lock_tll", "lok_ttl"] {
         let wrong = Assignment::parse("t.md", &text.replace("lock_ttl", slip)).unwrap_err();
         assert!(wrong.reason.ends_with("did you mean “lock_ttl”?"), "{wrong}");
     }
 }
 
 #[test]
-fn an_assignment_with_aliases_is_graded_in_either_spelling() {
+fn an_assignment_is_graded_in_either_spelling() {
     let stale_write = ["10ms put c1 mon=milk", "200ms pause c1 for 3s", "200ms put c2 tue=tea"];
     for change in ["potholes", "no_fencing"] {
         let asked = assignment(&format!("change: {change}\nfaults: 1 pause\nbreaks: fencing\n"));
@@ -245,8 +246,8 @@ fn an_assignment_with_aliases_is_graded_in_either_spelling() {
 }
 
 #[test]
-fn an_alias_does_not_get_around_the_rules() {
-    for (rules, alias, id, reason) in [
+fn a_former_name_does_not_get_around_the_rules() {
+    for (rules, current, former, reason) in [
         ("faults: crash", "partition n1", "cut n1", "“partition n1” is not allowed"),
         (
             "faults: crash",
@@ -261,12 +262,12 @@ fn an_alias_does_not_get_around_the_rules() {
         ("faults: none", "set no_fencing=yes", "set no_numbers=yes", "the run has 1 fault"),
     ] {
         let asked = assignment(&format!("{rules}\ngoal: now > 2s\n"));
-        let mark = grade(&asked, &[], &[&format!("1s {alias}")]);
+        let mark = grade(&asked, &[], &[&format!("1s {current}")]);
         assert!(
             mark.done == Some(false) && mark.why.iter().any(|why| why.contains(reason)),
-            "{alias}: {mark:?}"
+            "{current}: {mark:?}"
         );
-        assert_eq!(mark, grade(&asked, &[], &[&format!("1s {id}")]), "{alias}");
+        assert_eq!(mark, grade(&asked, &[], &[&format!("1s {former}")]), "{current}");
     }
     let asked = assignment("change: potholes\ngoal: now > 2s\n");
     assert_eq!(grade(&asked, &["store=unchecked"], &[]).why, ["store is unchecked instead of fencing"]);
@@ -274,11 +275,81 @@ fn an_alias_does_not_get_around_the_rules() {
 }
 
 #[test]
-fn a_warning_suggests_an_alias() {
+fn a_warning_suggests_the_current_name() {
     let found =
         warnings::assignment_warnings(&assignment("goal: fact(write-acepted) and sent(c1, n2, unlock)\n"));
     assert!(
         matches!(&found[..], [warning] if warning.contains("Did you mean “write-accepted”?")),
         "{found:?}"
     );
+}
+
+/// The names that the conditions in `text` pass to their functions.
+fn names_in_conditions(text: &str) -> Vec<(NameKind, &str)> {
+    let positions = [
+        ("param(", 0, NameKind::Setting),
+        ("holds(", 0, NameKind::Guarantee),
+        ("broken(", 0, NameKind::Guarantee),
+        ("fact(", 0, NameKind::Fact),
+        ("count(", 0, NameKind::Fact),
+        ("did(", 0, NameKind::LabCommand),
+        ("field(", 1, NameKind::Field),
+        ("sent(", 2, NameKind::Message),
+        ("received(", 2, NameKind::Message),
+        ("lost(", 2, NameKind::Message),
+    ];
+    let mut names = Vec::new();
+    for (call, position, kind) in positions {
+        let arguments = text.split(call).skip(1).filter_map(|rest| rest.split(')').next());
+        names.extend(arguments.filter_map(|list| Some((kind, list.split(',').nth(position)?.trim()))));
+    }
+    names
+}
+
+/// Says where the lesson or assignment in `text` depends on the table of former names.
+fn uses_of_former_names(text: &str, is_lesson: bool) -> Vec<String> {
+    // Parsing covers the header and the commands.
+    let parse = || match is_lesson {
+        true => Lesson::parse("t.md", text).err().map(|error| error.to_string()),
+        false => Assignment::parse("t.md", text).err().map(|error| error.to_string()),
+    };
+    let mut uses = Vec::from_iter(refusing_former_names(parse));
+
+    // A lesson may move from lab to lab, so a name counts only if none of them has it now.
+    let words = Vec::from_iter(text.split([' ', '\n', ';']));
+    let lab_lines = words.windows(2).filter(|pair| matches!(pair[0], "lab" | "lab:"));
+    let labs = Vec::from_iter(lab_lines.filter_map(|pair| catalog::lab(pair[1])));
+    let has_program = labs.iter().any(|lab| !lab.code_words().is_empty());
+    let labs = Vec::from_iter(labs.iter().map(|lab| lab.names()));
+    for (kind, name) in names_in_conditions(text) {
+        let is_former = labs.iter().any(|names| names.current_id(kind, name) != name);
+        let may_be_the_program_s = has_program && kind == NameKind::Message;
+        if is_former && !may_be_the_program_s && labs.iter().all(|names| names.get(kind, name).is_none()) {
+            uses.push(format!("{kind:?} “{name}” is a former name"));
+        }
+    }
+    uses
+}
+
+/// The tests that replay lessons and play puzzles refuse former names too, which covers scenes and wordings.
+#[test]
+fn our_lessons_and_problems_have_no_former_names() {
+    let mut uses = Vec::new();
+    for folder in ["text", "practice", "assignments"] {
+        let files = std::fs::read_dir(format!("{}/{folder}", env!("CARGO_MANIFEST_DIR"))).unwrap();
+        for path in files.map(|file| file.unwrap().path()).filter(|path| path.is_file()) {
+            let text = std::fs::read_to_string(&path).unwrap();
+            let found = uses_of_former_names(&text, folder.starts_with("text"));
+            uses.extend(found.iter().map(|found| format!("{}: {found}", path.display())));
+        }
+    }
+    assert!(uses.is_empty(), "\n{}", uses.join("\n"));
+}
+
+#[test]
+fn a_former_name_in_a_problem_is_found() {
+    let uses = |lines: &str| uses_of_former_names(&format!("---\ntitle: T\n{lines}\n---\nDo it.\n"), false);
+    assert_eq!(uses("lab: lock lock_ttl=1s\ngoal: fact(granted, n2)"), [""; 0]);
+    assert!(uses("lab: lock ttl=1s\ngoal: fact(granted, n2)")[0].contains("ttl"));
+    assert!(uses("lab: lock\ngoal: fact(gives, n2)").contains(&"Fact “gives” is a former name".to_owned()));
 }
