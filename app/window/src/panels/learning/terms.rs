@@ -22,10 +22,19 @@ pub(super) fn show(ui: &mut Ui, playback: &Playback, active_lesson: &ActiveLesso
         let at = page.find(&word.to_lowercase());
         at.is_some_and(|at| at == 0 || !page.as_bytes()[at - 1].is_ascii_alphanumeric())
     };
-    let informal = glossary::all_terms().filter(|term| term.informal_names().any(on_page));
-    let informal: Vec<&str> = informal.map(glossary::Term::name).collect();
-    let is_used = |word: &str| on_page(word) || informal.contains(&word);
-    let words: Vec<_> = playback.lab().glossary().iter().filter(|(word, _)| is_used(word)).collect();
+    // Searching the page for every term takes a tenth of a frame, so the result is kept while the page stays the same.
+    let key = Id::unique((playback.lab().about().id, &page));
+    let cache = Id::unique("lesson terms used");
+    let cached = ui.data(|data| data.get_temp::<(Id, Vec<(&str, &str)>)>(cache));
+    let words = cached.filter(|(known, _)| *known == key).map(|(_, words)| words).unwrap_or_else(|| {
+        let informal = glossary::all_terms().filter(|term| term.informal_names().any(on_page));
+        let informal: Vec<&str> = informal.map(glossary::Term::name).collect();
+        let is_used = |word: &str| on_page(word) || informal.contains(&word);
+        let words =
+            Vec::from_iter(playback.lab().glossary().iter().copied().filter(|(word, _)| is_used(word)));
+        ui.data_mut(|data| data.insert_temp(cache, (key, words.clone())));
+        words
+    });
     if words.is_empty() || !downloads::are_downloaded_texts_ready() {
         return;
     }
