@@ -8,7 +8,7 @@
 //! seed 7
 //! chaos none
 //! for 30s
-//! at 1.5s cut n1 | n2 n3          a command; `off at …` marks a disabled command
+//! at 1.5s partition n1 | n2 n3    a command; `off at …` marks a disabled command
 //! | fn request(r) {               the program that the nodes run, if the lab accepts one
 //! |   reply(r);
 //! | }

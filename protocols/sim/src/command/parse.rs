@@ -50,7 +50,7 @@ pub fn parse_command(text: &str) -> Result<Command, CommandError> {
     Ok(command)
 }
 
-/// Parses a command preceded by its time, as stored in scripts and links, such as `1.5s cut n1 n2 | n3`. In `off 2s+3 crash n1`,
+/// Parses a command preceded by its time, as stored in scripts and links, such as `1.5s partition n1 n2 | n3`. In `off 2s+3 crash n1`,
 /// `off` marks the command as disabled, and `+3` runs it after three of the events at 2 s.
 ///
 /// # Errors

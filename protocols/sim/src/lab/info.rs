@@ -141,7 +141,7 @@ pub enum InvariantMode {
 /// reach.
 #[derive(Clone, Copy, Debug)]
 pub struct Invariant {
-    /// The invariant's ID, such as `at most one leader a term`.
+    /// The invariant's ID, such as `election-safety`.
     pub name: &'static str,
     /// Whether the invariant must always hold (a guarantee) or be reached by some run (a coverage goal).
     pub mode: InvariantMode,

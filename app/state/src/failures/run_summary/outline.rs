@@ -256,7 +256,7 @@ mod tests {
 
     #[test]
     fn errors_that_begin_with_a_surge_are_told() {
-        let text = told("lab functions; set instances=10; for 8s; at 4s surge c1 20x 3s", "turned_away");
+        let text = told("lab functions; set instances=10; for 8s; at 4s surge c1 20x 3s", "errors");
         assert!(
             text.contains("no instance is free") && text.lines().last().unwrap().contains("429"),
             "{text}"

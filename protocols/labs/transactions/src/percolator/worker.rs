@@ -343,9 +343,9 @@ impl Worker {
     /// Starts the transaction attempt with ID `attempt_id` by asking the oracle for a start timestamp. In stale read mode, a
     /// read-only transaction's first attempt may reuse a recent timestamp instead.
     fn begin_attempt(&mut self, attempt_id: u64, context: &mut Context<'_>) {
-        let (now, stale_for) = (context.monotonic_time(), context.settings().max_staleness);
+        let (now, max_staleness) = (context.monotonic_time(), context.settings().max_staleness);
         let known =
-            self.cached_timestamp_with_arrival_time.filter(|(_, since)| now.since(*since) < stale_for);
+            self.cached_timestamp_with_arrival_time.filter(|(_, since)| now.since(*since) < max_staleness);
         let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         open.attempt_count += 1;
         open.phase = AwaitingStartTimestamp;

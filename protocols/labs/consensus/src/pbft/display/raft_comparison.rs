@@ -92,7 +92,7 @@ fn byzantine_leader_command(is_pbft: bool, behaviour_index: usize) -> Option<Str
     let (raft, pbft) = BYZANTINE_LEADER_BEHAVIOURS[behaviour_index].1?;
     let (leads, lie) =
         if is_pbft { (PBFT_COMPARISON_SETUP.2, pbft) } else { (RAFT_COMPARISON_SETUP.2, raft) };
-    Some(format!("2s lie @{leads} {lie}"))
+    Some(format!("2s byzantine @{leads} {lie}"))
 }
 
 #[cfg(test)]
