@@ -145,7 +145,7 @@ fn append_failure(failure: &FailureEntry, lines: &mut Vec<String>) {
 /// A cell for each request, and then how the run ends.
 fn outcome_row(outcome: &OutcomeEntry) -> Vec<String> {
     let ending = match (outcome.ending, outcome.guarantee) {
-        (_, Some(guarantee)) => format!("violates {}", guarantee),
+        (_, Some(guarantee)) => format!("violates {guarantee}"),
         (EndingKind::Stuck, _) => "stuck".to_owned(),
         (EndingKind::NeedsTimeout, _) => "stuck without another timeout".to_owned(),
         (EndingKind::Answered | EndingKind::Fails, _) => String::new(),

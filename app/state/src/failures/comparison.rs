@@ -123,7 +123,6 @@ pub fn derive_compared_run(run: &Run, variation: &ComparisonVariation) -> Result
                 assign_throughout(&mut other, part)?;
             }
             if other == *run {
-                let assignment = assignment.to_owned();
                 return Err(format!("This run already uses {assignment}, so there is nothing to compare"));
             }
             Ok((other, 0))

@@ -220,7 +220,7 @@ fn typed_command_entry(state: &State, query: &str) -> Option<SearchEntry> {
     let mut command = sim::command::parse_command(query).ok()?;
     names.update_names(&mut command);
     state.playback.validate_command(&command).ok()?;
-    let label = format!("Run “{}”", command);
+    let label = format!("Run “{command}”");
     let effect = run::moves::describe_command(names, &command, state.playback.is_taking_moves());
     let effect = format!("{}.", sim::kit::capitalized(&effect));
     Some(

@@ -490,7 +490,7 @@ pub(crate) fn generate_assignment_text(run: &Run, task: &str, goal: &str, max_fa
     let about = run.lab().about();
     let mut lab_spec = format!("{} {} seed={}", about.id, about.revision, run.seed);
     for set in run.parameters.non_default_assignments() {
-        lab_spec.push_str(&format!(" {}", set));
+        lab_spec.push_str(&format!(" {set}"));
     }
     let mut text =
         format!("---\ntitle: {}\nlab: {lab_spec}\nfor: {}\n", line(task), RunPosition::at(run.end));

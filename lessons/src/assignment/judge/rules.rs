@@ -356,12 +356,7 @@ impl SubmissionRuleReport {
         }
         for (id, is, was) in differing_settings(&normalized_run.parameters, &starting.run.parameters) {
             if !may_student_change_setting(normalized_run, id, &starting.change) {
-                broken_rules.push(format!(
-                    "{setting} is {actual_value} instead of {required_value}",
-                    setting = id,
-                    actual_value = is,
-                    required_value = was
-                ));
+                broken_rules.push(format!("{id} is {is} instead of {was}"));
             }
         }
         for timed in &normalized_run.commands {
@@ -372,8 +367,7 @@ impl SubmissionRuleReport {
                 && !may_student_change_setting(normalized_run, parameter, &starting.change)
                 && !starting.run.commands.contains(timed)
             {
-                broken_rules
-                    .push(format!("the run sets {}, which is not allowed", format!("{parameter}={value}")));
+                broken_rules.push(format!("the run sets {parameter}={value}, which is not allowed"));
             }
         }
         // Each given command matches only once, so a repeat counts as the student's own.

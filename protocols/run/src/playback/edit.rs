@@ -273,7 +273,7 @@ impl Playback {
         let mut run = self.run.clone();
         run.parameters.assign(assignment)?;
         run.drop_invalid_commands();
-        let text = format!("set {}", format!("{}={value}", spec.id));
+        let text = format!("set {}={value}", spec.id);
         self.replace_run(run, &text, true);
         Ok(IssuedCommand { at: RunPosition::START, branched: true, text })
     }

@@ -217,7 +217,7 @@ pub fn replay_command_line(run: &Run) -> String {
     let mut line =
         format!("potholes run {} --seed {} --for {}", run.lab_id(), run.seed, RunPosition::at(run.end));
     for set in run.parameters.non_default_assignments() {
-        line.push_str(&format!(" --set {}", set));
+        line.push_str(&format!(" --set {set}"));
     }
     if let Some(code) = run.parameters.code().filter(|code| code.is_external()) {
         line.push_str(&external_program_cli_flags(run, code));

@@ -170,7 +170,7 @@ impl Conclusion<'_> {
 
     fn fix(&self, set: &str, keep: Option<&str>, step: Option<usize>) -> String {
         let Failure { run, harm, .. } = self.failure;
-        let typed = |set: &str| format!("`{}`", set);
+        let typed = |set: &str| format!("`{set}`");
         if self.remedy.is_some_and(|it| it.change.withdraws(run, harm)) {
             return format!(
                 "A rerun with {} reports no violation, but with that setting the lab does not offer this guarantee.",
@@ -215,7 +215,7 @@ impl Conclusion<'_> {
                 sim::Command::Fire { who, .. } if failure.runs_program() => {
                     format!("{who}'s timer firing early{when}")
                 }
-                command => format!("`{}`{when}", command),
+                command => format!("`{command}`{when}"),
             }
         };
         let mut parts: Vec<String> = Vec::new();
@@ -238,7 +238,7 @@ impl Conclusion<'_> {
         }
         // A scripted failure always depends on its timing.
         let notable = settings.iter().filter(|set| !TIMING_SETTINGS.iter().any(|id| set.starts_with(id)));
-        parts.extend(notable.map(|set| format!("`{}`", set)));
+        parts.extend(notable.map(|set| format!("`{set}`")));
         let has_moves = sim::command::moves::with_mode(&run.commands)
             .any(|(timed, is_move)| is_move && timed.at.at <= self.minimal.harm.at);
         let opening = match (faults.is_empty() && untested.is_empty(), has_moves) {

@@ -135,7 +135,7 @@ fn settings_table(lab: &dyn Lab) -> Table {
 fn planted_bugs_table(lab: &dyn Lab) -> Table {
     let mut table = Table::new();
     for pothole in lab.potholes() {
-        table.add_row([pothole.title, &pothole.set.to_owned()]);
+        table.add_row([pothole.title, pothole.set]);
         if let Some(setting) =
             lab.parameters().iter().find(|setting| setting.pothole && setting.id == pothole.id)
         {

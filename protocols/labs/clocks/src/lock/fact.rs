@@ -21,7 +21,7 @@ fn describe_outcome(text: &str, answer: &str) -> String {
         "ok" => format!("request to {action} succeeds"),
         "nothing" => format!("request to {action} finds no value"),
         reason if reason.contains(' ') => {
-            format!("request to {action} fails because {}", reason)
+            format!("request to {action} fails because {reason}")
         }
         value => format!("request to {action} returns “{value}”"),
     }

@@ -55,7 +55,7 @@ pub struct BankBranch {
     /// The snapshots for which this node still expects markers.
     pub recordings: SortedMap<SnapshotId, LocalSnapshotRecording>,
     /// The snapshots whose markers this branch has yet to send because the `late_markers` bug is on. They are sent when
-    /// `Timer::SendPostponedMarkers` fires.
+    /// `Timer::Late` fires.
     postponed_markers: Vec<SnapshotId>,
     /// The snapshot that this node has initiated and is still assembling.
     pub running: Option<GlobalSnapshot>,

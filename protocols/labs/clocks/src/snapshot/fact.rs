@@ -51,7 +51,7 @@ pub enum Fact {
     RequestSent { text: Arc<str>, node: ActorId },
     #[says("{me} retries the request “{text}” at {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{me} receives “{}” from {node} in response to “{text}”", answer)]
+    #[says("{me} receives “{answer}” from {node} in response to “{text}”")]
     #[matters]
     ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says("{me} gives up on the request “{text}” without knowing its outcome")]

@@ -88,7 +88,7 @@ pub enum Fact {
     RequestSent { text: Arc<str> },
     #[says("{me} retries its order for {text}")]
     Retried { text: Arc<str> },
-    #[says("{me} receives the response “{}” to its order for {text}", answer)]
+    #[says("{me} receives the response “{answer}” to its order for {text}")]
     #[matters]
     ResponseReceived { text: Arc<str>, answer: Arc<str> },
     #[says("{me} gives up on its order for {text}")]

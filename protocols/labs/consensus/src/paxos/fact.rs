@@ -53,14 +53,14 @@ pub enum Fact {
     Chosen { payload: SlotValue, slot: Slot, ballot: Ballot, counted: bool },
     #[says("{me} detects a duplicate request from {client} and does not apply it again")]
     Deduplicated { client: ActorId },
-    #[says("{me} sends the request “{}” to {node}", text)]
+    #[says("{me} sends the request “{text}” to {node}")]
     RequestSent { text: Arc<str>, node: ActorId },
-    #[says("{me} retries the request “{}”, sending it to {node}", text)]
+    #[says("{me} retries the request “{text}”, sending it to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{node} responds to {me}'s request “{}” with {}", text, quote_client_result(&answer))]
+    #[says("{node} responds to {me}'s request “{text}” with {}", quote_client_result(answer))]
     #[matters]
     ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId },
-    #[says("{me} gives up on the request “{}” without knowing whether it took effect", text)]
+    #[says("{me} gives up on the request “{text}” without knowing whether it took effect")]
     #[matters]
     GaveUp { text: Arc<str> },
 }

@@ -10,7 +10,7 @@
 //! created once per run and verified at most once, however many actors receive it. The cache affects only speed, so a run
 //! remains a function of its parameters and commands.
 //!
-//! For long sweeps, [`SignatureScheme::SimulatedEd25519`] replaces signatures with a keyed hash. No code here computes a tag for another actor, so
+//! For long sweeps, [`SignatureScheme::Tags`] replaces signatures with a keyed hash. No code here computes a tag for another actor, so
 //! tags cannot be forged either. A test checks that runs are the same with tags and with signatures.
 
 use super::Context;

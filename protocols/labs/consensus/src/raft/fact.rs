@@ -121,7 +121,7 @@ pub enum Fact {
     Removed { node: ActorId },
     #[says("{me} brings {node}'s log up to date before making it a voter")]
     CatchingUp { node: ActorId },
-    #[says("{me} {}", reason)]
+    #[says("{me} {reason}")]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("{me} starts to transfer leadership to {to}")]
@@ -159,7 +159,7 @@ pub enum Fact {
     RequestSent { text: Arc<str>, node: ActorId },
     #[says("{me} retries the request “{text}”, sending it to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{node} responds to {me}'s request “{text}” with {}", quote_client_result(&answer))]
+    #[says("{node} responds to {me}'s request “{text}” with {}", quote_client_result(answer))]
     #[matters]
     ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId },
     /// The client was told that `node` is not the leader. `text` is the label of its request, and `leader` is the node suggested

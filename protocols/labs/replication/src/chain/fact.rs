@@ -69,7 +69,7 @@ pub enum Fact {
     #[matters]
     GaveUp { text: Arc<str> },
     /// The manager rejected a `promote` command, for the given `reason`.
-    #[says("{me} rejects the command: {}", reason)]
+    #[says("{me} rejects the command: {reason}")]
     #[matters]
     Declined { reason: Arc<str> },
 }

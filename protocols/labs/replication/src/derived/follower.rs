@@ -80,7 +80,7 @@ impl ChangeLogFollower {
     }
 
     /// Returns true if this derived copy has synced with the store recently enough to serve `client`'s read. Otherwise
-    /// rejects the request with `Message::Behind`, so that the client reads from the store, and returns false.
+    /// rejects the request with `Message::TooStale`, so that the client reads from the store, and returns false.
     pub fn admit_read(self, client: ActorId, request_id: u64, context: &mut Context<'_>) -> bool {
         let settings = context.settings();
         let age = self.estimated_staleness(context.monotonic_time(), settings);

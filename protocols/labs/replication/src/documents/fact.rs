@@ -30,14 +30,14 @@ pub enum Fact {
     #[says("{me} recognises request {number} as a duplicate")]
     DuplicateDetected { number: u64 },
 
-    #[says("{me} sends the request “{}” to {node}", text)]
+    #[says("{me} sends the request “{text}” to {node}")]
     RequestSent { text: Arc<str>, node: ActorId },
-    #[says("{me} resends the request “{}” to {node}", text)]
+    #[says("{me} resends the request “{text}” to {node}")]
     Retried { text: Arc<str>, node: ActorId },
     #[says("{me} receives {} from {node} in response to “{}”", quote_client_result(answer), text)]
     #[matters]
     ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId },
-    #[says("{me} gives up on the request “{}” without learning its outcome", text)]
+    #[says("{me} gives up on the request “{text}” without learning its outcome")]
     #[matters]
     GaveUp { text: Arc<str> },
 }

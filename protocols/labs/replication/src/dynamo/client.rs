@@ -272,7 +272,7 @@ impl Requests for ClientState {
     }
 }
 
-/// Completes the client's write `id`, which the node `coordinator` acknowledged. With `Workload::WriteThenReadBack`, it also
+/// Completes the client's write `id`, which the node `coordinator` acknowledged. With `Workload::Probe`, it also
 /// schedules a read of the same key, unless another request is queued.
 fn on_write_acked(
     client: &mut Client<ClientState>,

@@ -66,7 +66,7 @@ pub enum Fact {
     #[matters]
     Left { node: ActorId },
     /// A node rejected a command.
-    #[says("{me} rejects the command: {}", reason)]
+    #[says("{me} rejects the command: {reason}")]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("{me} gets no response from {node} and suspects that it has failed")]

@@ -87,7 +87,7 @@ impl VersionSet {
         self.versions.iter().max_by_key(|&it| (it.stamp, it.value.is_none(), &it.value, it.dot))
     }
 
-    /// Returns the distinct values that a reader gets. There can be several only with [`ConflictResolution::KeepSiblings`].
+    /// Returns the distinct values that a reader gets. There can be several only with [`ConflictResolution::Siblings`].
     pub fn visible_values(&self, conflicts: ConflictResolution) -> Vec<Arc<str>> {
         if conflicts != ConflictResolution::Siblings {
             return self.newest_version().and_then(|version| version.value.clone()).into_iter().collect();

@@ -82,7 +82,7 @@ pub enum Fact {
     Fenced { node: ActorId },
     #[says("{me} receives a heartbeat from broker {node} and unfences it")]
     Registered { node: ActorId },
-    #[says("{me} sends the request “{}” to {node}", text)]
+    #[says("{me} sends the request “{text}” to {node}")]
     #[values(text, node)]
     RequestSent {
         text: Arc<str>,
@@ -90,15 +90,15 @@ pub enum Fact {
         /// The IDs that identify the record being produced, or `None` if the request does not send a record.
         sends: Option<SentRecord>,
     },
-    #[says("{me} resends the request “{}” to {node}", text)]
+    #[says("{me} resends the request “{text}” to {node}")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{node} rejects {me}'s request “{}” with the error “{}”", text, answer)]
+    #[says("{node} rejects {me}'s request “{text}” with the error “{}”", answer)]
     Refused { text: Arc<str>, answer: Arc<str>, node: ActorId },
     #[says("{me} {}", describe_response(text, answer, *node, learned.as_ref()))]
     #[values(text, answer, node)]
     #[matters]
     ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId, learned: Option<ObservedRecord> },
-    #[says("{me} gives up on the request “{}” without learning its outcome", text)]
+    #[says("{me} gives up on the request “{text}” without learning its outcome")]
     #[matters]
     GaveUp { text: Arc<str> },
     /// The coordinator completed a rebalance, which started the consumer group's generation number `generation` with these

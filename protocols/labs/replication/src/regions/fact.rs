@@ -100,7 +100,7 @@ pub enum Fact {
     /// A client received the response `answer` from `node` to its request `text`. If it acknowledges a write, the write's ID is
     /// in `eu_only_write` for an EU-only row and in `wrote` for any other row, because the two kinds have separate logs with
     /// overlapping IDs. An unused ID is all zeros.
-    #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(&answer))]
+    #[says("{me} receives {} from {node} in response to “{text}”", quote_client_result(answer))]
     #[values(text, answer, node, wrote.place, wrote.config, eu_only_write.place, eu_only_write.config)]
     #[matters]
     ResponseReceived {
@@ -118,7 +118,7 @@ pub enum Fact {
     GaveUp { text: Arc<str> },
 }
 
-/// Returns the range and ID of the write that a [`Fact::Answered`] acknowledges, given its `wrote` and `eu_only_write` fields. At
+/// Returns the range and ID of the write that a [`Fact::ResponseReceived`] acknowledges, given its `wrote` and `eu_only_write` fields. At
 /// most one of them is nonzero. If both are zero, no write was acknowledged and the returned ID is zero too.
 pub(super) fn pick_nonzero_write_id(any_region: WriteId, eu_only: WriteId) -> (RangeId, WriteId) {
     if any_region.place > 0 { (RangeId::AnyRegion, any_region) } else { (RangeId::EuOnly, eu_only) }

@@ -42,7 +42,7 @@ pub(super) fn fault_model(settings: &Settings) -> ToleratedFaults {
     ToleratedFaults::standard().with_max_drift_ppb(settings.drift_limit * 1_000)
 }
 
-/// Returns the guarantees that must hold under `settings`. With [`VoterPlacement::AsyncStandby`], writes are acknowledged before
+/// Returns the guarantees that must hold under `settings`. With [`VoterPlacement::Standby`], writes are acknowledged before
 /// they are replicated, so a region failure can lose them. Durability, linearizability and bounded staleness are then left out.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let tolerated = fault_model(settings);

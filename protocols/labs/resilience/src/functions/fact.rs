@@ -140,7 +140,7 @@ pub enum Fact {
     #[says("{me} receives the error {}", if *full { "429 (too many requests)" } else { "500 (function error)" })]
     #[values(if *full { 429u32 } else { 500 })]
     Error { full: bool },
-    #[says("{me} gives up on the request “{}”", text)]
+    #[says("{me} gives up on the request “{text}”")]
     #[matters]
     GaveUp { text: Arc<str> },
     #[says("{me}'s request rate {}", match times {

@@ -113,7 +113,7 @@ pub enum QueueRetryPolicy {
     /// If one order fails, its whole batch is delivered again after the visibility timeout. Every unsuccessful delivery, even one
     /// that no function ran, counts towards an order's attempt limit, at which it is dead-lettered.
     Sqs,
-    /// As [`QueueRetryPolicy::SqsWholeBatchRetry`], but the function reports which orders failed.
+    /// As [`QueueRetryPolicy::Sqs`], but the function reports which orders failed.
     SqsPartial,
 }
 

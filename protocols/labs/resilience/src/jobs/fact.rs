@@ -81,9 +81,9 @@ pub enum Fact {
     #[matters(*times > 1)]
     Mails { job: JobId, whom: Activity, times: u32 },
 
-    #[says("{me} retries the request “{}”", what)]
+    #[says("{me} retries the request “{what}”")]
     Retried { what: Arc<str> },
-    #[says("{me} gives up on the request “{}”", what)]
+    #[says("{me} gives up on the request “{what}”")]
     #[matters]
     GivesUp { what: Arc<str> },
 

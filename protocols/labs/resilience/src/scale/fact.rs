@@ -81,9 +81,9 @@ pub enum Fact {
     Ends { client: ActorId, number: u64, pieces: u32, done: bool },
 
     // Clients
-    #[says("{me} sends the request “{}” to {node}", text)]
+    #[says("{me} sends the request “{text}” to {node}")]
     RequestSent { text: Arc<str>, node: ActorId },
-    #[says("{me} retries the request “{}” at {node}", text)]
+    #[says("{me} retries the request “{text}” at {node}")]
     Retried { text: Arc<str>, node: ActorId },
     #[says("{}", match nth { 0 => format!("{me}'s lookup finds no orders for {whom}"), nth => format!("{me}'s lookup returns {whom}'s order {nth}") })]
     Saw { whom: ActorId, nth: u64 },
@@ -97,7 +97,7 @@ pub enum Fact {
     #[values(took.0 / 1_000_000)]
     #[matters]
     Refused { took: Span, partner: bool },
-    #[says("{me} gives up on the request “{}”", text)]
+    #[says("{me} gives up on the request “{text}”")]
     #[values(text)]
     #[matters]
     GaveUp { text: Arc<str>, took: Span, buys: bool, partner: bool },

@@ -31,7 +31,6 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     };
     for assignment in parameters.non_default_assignments() {
         if assignment.split_once('=').is_some_and(|(id, _)| unused.contains(&id)) {
-            let assignment = assignment.to_string();
             notes.push(format!("{assignment} is ignored with architecture={shape}."));
         }
     }

@@ -12,9 +12,8 @@ pub(super) fn setting_warnings(parameters: &Parameters) -> Vec<String> {
     if settings.on_path {
         for change in parameters.non_default_assignments() {
             if let Some(("lease" | "backoff" | "no_backoff" | "timer_trusted", _)) = change.split_once('=') {
-                let set = change.to_string();
                 notes.push(format!(
-                    "{set} has no effect with on_path=on, because storage servers have no lease to renew."
+                    "{change} has no effect with on_path=on, because storage servers have no lease to renew."
                 ));
             }
         }

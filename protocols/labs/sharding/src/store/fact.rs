@@ -57,7 +57,7 @@ pub enum Fact {
     #[matters]
     Left { node: ActorId, moves: u64, needless: u64 },
     /// The metadata service rejected a user command.
-    #[says("metadata service {me} rejects the command because {}", reason)]
+    #[says("metadata service {me} rejects the command because {reason}")]
     #[matters]
     Declined { reason: Arc<str> },
     #[says("metadata service {me} starts moving shard {shard} to server {to} in epoch {epoch}")]

@@ -64,15 +64,15 @@ pub enum Fact {
     #[matters]
     DetectsCorruption { node: ActorId, step: u64 },
 
-    #[says("{me} sends the request “{}”", text)]
+    #[says("{me} sends the request “{text}”")]
     RequestSent { text: Arc<str>, node: ActorId },
-    #[says("{me} retries the request “{}”", text)]
+    #[says("{me} retries the request “{text}”")]
     Retried { text: Arc<str>, node: ActorId },
-    #[says("{node} responds to {me}'s request “{}” with “{}”", text, answer)]
+    #[says("{node} responds to {me}'s request “{text}” with “{}”", answer)]
     #[values(text, answer, step)]
     #[matters]
     ResponseReceived { text: Arc<str>, answer: Arc<str>, node: ActorId, step: u64 },
-    #[says("{me} gives up on the request “{}” without knowing whether it took effect", text)]
+    #[says("{me} gives up on the request “{text}” without knowing whether it took effect")]
     #[matters]
     GaveUp { text: Arc<str> },
 }

@@ -61,7 +61,7 @@ pub enum Fact {
     #[says("worker {me} commits transaction {what} with start timestamp {start} and commit timestamp {at}", what = transaction_name(what))]
     #[matters]
     Done { what: Arc<str>, start: Timestamp, at: Timestamp },
-    #[says("worker {me} aborts its attempt at transaction {what} because {}", why.to_string(), what = transaction_name(what))]
+    #[says("worker {me} aborts its attempt at transaction {what} because {why}", what = transaction_name(what))]
     #[values(what, why.to_string())]
     #[matters]
     AttemptAborted { what: Arc<str>, why: AbortReason },

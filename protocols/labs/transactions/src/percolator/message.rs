@@ -145,7 +145,7 @@ pub enum Message {
     #[says("{}", if refused.is_none() { "prewritten" } else { "conflict" })]
     #[detail(
         "the prewrite of account “{account}” {}",
-        refused.map_or_else(|| "succeeded".to_owned(), |why| format!("failed because {}", why.to_string()))
+        refused.map_or_else(|| "succeeded".to_owned(), |why| format!("failed because {why}"))
     )]
     PrewriteResult { ticket: u64, account: Account, refused: Option<AbortReason> },
     #[says("commit {account}")]

@@ -55,7 +55,7 @@ impl Shard {
                     None if is_held => format!("treats the prewrite of account “{account}” as a duplicate, because it already has a lock from timestamp {start}"),
                     None => format!("locks account “{account}” at timestamp {start}, because it has no other lock and no later write"),
                     Some(WriteConflict) => format!("rejects the prewrite of account “{account}” at timestamp {start}, because the account has a version committed at or after that timestamp"),
-                    Some(why) => format!("rejects the prewrite of account “{account}” at timestamp {start}, because {}", why.to_string()),
+                    Some(why) => format!("rejects the prewrite of account “{account}” at timestamp {start}, because {why}"),
                 });
                 Message::PrewriteResult { ticket, account, refused }
             }

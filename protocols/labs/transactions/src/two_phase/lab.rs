@@ -45,7 +45,7 @@ pub(super) fn fault_model(_: &Settings) -> ToleratedFaults {
 /// Safety holds under any fault that preserves disk contents. Progress holds only once all faults have
 /// healed, especially the coordinator's, because healing some nodes does not help a transaction that waits
 /// for others. The response may be a rejection, because a transaction gives up waiting for a lock. A separate
-/// invariant ([`Invariant::InDoubtResolved`]) checks that no participant stays in doubt.
+/// invariant ([`Invariant::Termination`]) checks that no participant stays in doubt.
 pub(super) fn claimed_guarantees(settings: &Settings) -> Vec<GuaranteeClaim> {
     let faults = &fault_model(settings);
     let always = |invariant: Invariant| GuaranteeClaim::always(invariant.name(), faults);

@@ -5,7 +5,7 @@
 //!
 //! Under wait-die (Rosenkrantz, Stearns and Lewis 1978), a transaction may wait only for younger
 //! transactions, and aborts if an older one is in its way. The waits-for graph therefore has no cycle, even
-//! across shards. With [`DeadlockPolicy::WaitUntilTimeout`], all transactions wait in arrival order, and the coordinator
+//! across shards. With [`DeadlockPolicy::Timeout`], all transactions wait in arrival order, and the coordinator
 //! aborts one that takes too long. Neither policy helps against an in-doubt transaction, which holds its
 //! locks until it learns the outcome.
 

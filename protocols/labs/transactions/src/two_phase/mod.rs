@@ -27,7 +27,7 @@
 //! | Block while in doubt (BHG 7.4)               | `shard.rs`       | `inquire_about_outcomes`       |
 //! | Cooperative termination (BHG 7.4)            | `shard.rs`       | `on_inquiry`                   |
 //!
-//! YES, NO and READ travel as `Message::Voted`, and COMMIT and ABORT as `Message::Outcome`.
+//! YES, NO and READ travel as `Message::Vote`, and COMMIT and ABORT as `Message::Outcome`.
 //!
 //! A comment with “Pothole:” marks a planted bug, which is off by default. Calls to `context.rule` and
 //! `context.report_fact` only tell the app what happened, and `narrate.rs` holds the sentences.

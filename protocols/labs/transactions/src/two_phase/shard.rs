@@ -97,7 +97,7 @@ pub struct Shard {
     transactions: SortedMap<TransactionId, ParticipantTransaction>,
     locks: LockTable,
     arrived_transaction_count: u64,
-    /// The `(in doubt, waiting)` counts most recently reported in a [`Fact::HeldUp`].
+    /// The `(in doubt, waiting)` counts most recently reported in a [`Fact::Blocked`].
     last_reported_blocked_transaction_counts: (u64, u64),
     /// When the next inquiry is due.
     inquiry_timer: DeadlineTimer,

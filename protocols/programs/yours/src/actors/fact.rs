@@ -111,7 +111,7 @@ pub enum Fact {
 }
 
 /// Describes the result of a successful request for display, such as "offset 3" or "10 items". `summary` is the result's short
-/// label from [`Fact::Answered`].
+/// label from [`Fact::ResponseReceived`].
 fn describe_result(summary: &str, request: &WorkloadRequest, output: &[Json]) -> String {
     const MAX_LISTED_ENTRIES: usize = 4;
     match (request.function, output.first()) {

@@ -527,7 +527,7 @@ impl Node {
         u16::try_from(index).ok().map(Timer::Timer)
     }
 
-    /// The name that the program gave to `Timer::Own(index)`.
+    /// The name that the program gave to `Timer::Timer(index)`.
     pub(crate) fn timer_name(&self, index: u16) -> Option<&Arc<str>> {
         self.timer_names.get(usize::from(index))
     }

@@ -146,7 +146,7 @@ impl AcknowledgedSends {
     }
 }
 
-/// The number of consecutive failed or timed-out requests of one type that violates [`Invariant::RequestsServedAfterHealing`].
+/// The number of consecutive failed or timed-out requests of one type that violates [`Invariant::Availability`].
 const MAX_CONSECUTIVE_REQUEST_FAILURES: u32 = 5;
 
 #[derive(Clone, Debug)]

@@ -39,12 +39,8 @@ pub fn export_mermaid(source: &ExportSource<'_>, part: &ExportSelection) -> Resu
     add_result_notes(source, part, &mut lines);
     if let (Some(first), Some(last)) = (lanes.first(), lanes.last()) {
         for mark in part.included_commands(trace).filter(|mark| part.includes_event(mark.event)) {
-            let text = format!(
-                "Note over {},{}: {}",
-                first.actor,
-                last.actor,
-                escape_mermaid_text(&mark.text.to_string())
-            );
+            let text =
+                format!("Note over {},{}: {}", first.actor, last.actor, escape_mermaid_text(&mark.text));
             lines.push(DiagramLine { at: mark.at, same_time_sort_key: (mark.event, 1), text });
         }
     }

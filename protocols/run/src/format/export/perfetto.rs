@@ -121,7 +121,7 @@ pub fn export_perfetto(source: &ExportSource<'_>, part: &ExportSelection) -> Res
     write_message_flows(source, part, &process_ids, &slice_starts, &mut records);
     write_operation_slices(source, part, &process_ids, &mut records);
     for mark in part.included_commands(trace).filter(|mark| part.includes_event(mark.event)) {
-        let (name, ts) = (to_json_string(&mark.text.to_string()), format_as_micros(mark.at.0));
+        let (name, ts) = (to_json_string(&mark.text), format_as_micros(mark.at.0));
         records.add_record(
             "i",
             format_args!(

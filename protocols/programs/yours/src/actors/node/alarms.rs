@@ -9,7 +9,7 @@ use sim::prelude::*;
 /// The index of the timer `await-1`. A program's own timers have lower ones.
 const FIRST_INDEX: u16 = 1_000;
 
-/// The position of the deadline that `Timer::Own(index)` stands for, if any.
+/// The position of the deadline that `Timer::Timer(index)` stands for, if any.
 pub(super) fn position(index: u16) -> Option<u16> {
     index.checked_sub(FIRST_INDEX)
 }
