@@ -104,7 +104,7 @@ impl MaelstromClient {
     /// Interprets a response's body, and returns its outcome with any flaw that had to be repaired.
     ///
     /// # Errors
-    /// If the response is malformed. Pass the text through [`crate::stable_error_to_display_text`] before showing it.
+    /// If the response is malformed.
     pub fn interpret(
         &mut self,
         request: &WorkloadRequest,
