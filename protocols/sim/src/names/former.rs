@@ -128,8 +128,8 @@ impl DisplayNames {
         row.and_then(|row| row.current.split_once('=')).map_or(word, |(_, value)| value)
     }
 
-    /// The definition of an assignment's lab, with the current names of settings on its `set:` lines and in its workload's calls
-    /// of `setting`.
+    /// Replaces former setting names in the definition of an assignment's lab. They can appear on its `set:` lines and in its
+    /// workload's calls to `setting`.
     pub fn update_definition(self, definition: &str) -> String {
         let update_line = |line: &str| {
             let mut line = line.to_owned();

@@ -41,8 +41,8 @@ enum TriggeringActivityKind {
 }
 
 impl TriggeringActivityKind {
-    /// The number that identifies this activity for one role, fact or message. It seeds the adversary's choices, so it must not
-    /// change when that name does.
+    /// The random stream for a trigger on the given role, fact or message. It seeds the adversary's choices, so it must stay
+    /// the same after a renaming.
     fn stream(self, name: &str, names: DisplayNames) -> u64 {
         let kind = match self {
             Self::ChangesRole => NameKind::Role,
