@@ -5,7 +5,7 @@ use run::search::failure_search::{FailureSearch, SearchBudget};
 use sim::command::chaos::ChaosLevel;
 use sim::trace::TraceRecorder;
 use sim::trace::timeline_data::OperationOutcome;
-use sim::{LabList, ProgramSource, RunPosition, Time};
+use sim::{LabList, ProgramSource, RunPosition, Span, Time};
 use std::collections::BTreeSet;
 use testkit::pick_by_test_depth;
 use tests::run_helpers::{FinishedRun, violated_guarantees};
@@ -269,6 +269,25 @@ fn the_definition_travels_with_a_run() {
         let error = Run::parse(&text.replace(from, to), labs).unwrap_err().to_string();
         assert!(error.contains(expected), "{error}");
     }
+}
+
+#[test]
+fn a_lab_s_own_setting_keeps_a_name_that_a_built_in_one_got_later() {
+    let header = |first: &str, second: &str| {
+        format!(
+            "{LISTS}setting: {first} | Pause | 7 in 1..9 | Unused.\nsetting: {second} | Delay | on | Unused.\nset: think=20ms\n"
+        )
+    };
+    let usual = run_of(&header("pause", "delay"), WORKLOAD, STORE, &["settle=1s"], &[]);
+    let clashing = header("think_time", "convergence_time");
+    let clashing = run_of(&clashing, WORKLOAD, STORE, &["settle=1s"], &[]);
+
+    assert_eq!(clashing.parameters.get_integer("think_time"), 7);
+    assert_eq!(clashing.parameters.get_span("think"), Span::millis(20));
+    assert_eq!(play(&clashing).trace.timeline.operations, play(&usual).trace.timeline.operations);
+
+    let labs: &LabList = &[&yours::LAB, built_in()[0]];
+    assert!(Run::parse(&clashing.to_text(None, None), labs).unwrap().run == clashing);
 }
 
 #[test]

@@ -5,6 +5,7 @@ use super::limits::{MAX_ACTORS_PER_COMMAND, MAX_COUNT_ARGUMENT, MAX_PARTITION_GR
 use super::{ActorSelector, CommandError, KERNEL_COMMAND_IDS};
 use crate::environment::clock::MAX_DRIFT_PPB;
 use crate::ids::ActorId;
+use crate::names::{DisplayNames, NameKind};
 use crate::time::Span;
 use std::sync::Arc;
 use text::spelling::closest_match;
@@ -97,11 +98,11 @@ fn parse_duration(word: &str) -> Option<Span> {
 /// Whether `word` is a valid site name: neither a keyword nor similar to an actor's ID.
 fn is_valid_site_name(word: &str) -> bool {
     let like_an_actor = matches!(word.as_bytes(), [b'n' | b'c'] | [b'n' | b'c', b'0'..=b'9', ..]);
-    is_valid_name(word)
-        && !word.contains('-')
-        && !like_an_actor
-        && !RESERVED_WORDS.contains(&word)
-        && !KERNEL_COMMAND_IDS.contains(&word)
+    // Stored runs may have a site whose name has since been given to a command.
+    let original = DisplayNames::WITHOUT_LAB_SPECIFIC_NAMES.original_id(NameKind::LabCommand, word);
+    let is_keyword = RESERVED_WORDS.contains(&word) || KERNEL_COMMAND_IDS.contains(&original);
+
+    is_valid_name(word) && !word.contains('-') && !like_an_actor && !is_keyword
 }
 
 impl<'a> WordCursor<'a> {

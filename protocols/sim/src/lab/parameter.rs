@@ -383,6 +383,13 @@ impl Parameters {
         self.value_at(self.specs.iter().position(|spec| spec.id == id)?)
     }
 
+    /// The ID of the built-in setting `id` in this lab. If a user's lab has given that name to a setting of its own, the built-in one
+    /// has its original name. Built-in settings are listed first.
+    pub fn built_in_id<'a>(&self, id: &'a str) -> &'a str {
+        let original = self.names.original_id(names::NameKind::Setting, id);
+        self.specs.iter().map(|spec| spec.id).find(|listed| [id, original].contains(listed)).unwrap_or(id)
+    }
+
     /// Returns the value of a switch, or false if there is no such switch.
     pub fn get_switch(&self, id: &str) -> bool {
         matches!(self.get(id), Some(ParameterValue::Switch(true)))

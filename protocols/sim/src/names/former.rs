@@ -134,6 +134,10 @@ impl DisplayNames {
         let update_line = |line: &str| {
             let mut line = line.to_owned();
             for FormerName { former, current, .. } in self.accepted_rows(Some(NameKind::Setting)) {
+                // The lab may have a setting of its own with either name.
+                if self.get(NameKind::Setting, former).is_some() {
+                    continue;
+                }
                 if line.starts_with("set:") {
                     line = line.replace(&format!(" {former}="), &format!(" {current}="));
                 } else if line.contains("setting(") {

@@ -65,6 +65,12 @@ fn a_lab_s_own_name_is_never_taken_for_a_former_one() {
 }
 
 #[test]
+fn a_site_keeps_a_name_that_a_command_got_later() {
+    assert_eq!(parse_command("cut partition | west").unwrap().to_string(), "partition partition | west");
+    assert!(parse_command("partition crash | west").is_err());
+}
+
+#[test]
 fn former_names_can_be_refused_for_a_while() {
     let understood = || {
         [

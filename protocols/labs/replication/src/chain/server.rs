@@ -124,7 +124,8 @@ impl Server {
     }
 
     fn on_message(&mut self, from: ActorId, message: Message, context: &mut Context<'_>) {
-        let (mine, topology) = (self.config().number, context.settings().topology);
+        let mine = self.config().number;
+        let topology = context.settings().topology;
         let is_from_upstream = self.config().upstream_of(context.me(), topology) == Some(from);
         let caller = |request_id| ReplyTo { client: from, request_id };
         match message {
@@ -173,7 +174,8 @@ impl Server {
     /// Derives this server's role from its configuration, reports it, and starts resynchronizing logs with its neighbours. Runs
     /// at startup and after each configuration change.
     fn assume_role(&mut self, context: &mut Context<'_>) {
-        let (me, topology) = (context.me(), context.settings().topology);
+        let me = context.me();
+        let topology = context.settings().topology;
         self.role = self.config().role_of(me, topology);
         let (config, last) = (self.config().number, self.log().last_write_id());
         context.report_fact(Fact::RoleAssigned { post: self.role, config, last });
@@ -375,7 +377,8 @@ impl Server {
             self.apply_and_persist(DiskRecord::Fits, context);
         }
         self.forward_writes(context);
-        let (before, is_chain) = (self.commit_position, context.settings().topology == Topology::Chain);
+        let before = self.commit_position;
+        let is_chain = context.settings().topology == Topology::Chain;
         if is_chain {
             self.try_commit(context)
         } else {
@@ -449,7 +452,8 @@ impl Server {
         if !self.is_ready_tail_or_primary(context) {
             return;
         }
-        let (topology, wait) = (context.settings().topology, context.settings().sync_standbys);
+        let topology = context.settings().topology;
+        let wait = context.settings().sync_standbys;
         let last = self.log().last_write_id().place;
         let position = match (topology, wait) {
             (Topology::Chain, _) | (_, StandbyAckPolicy::NoStandby) => last,

@@ -271,7 +271,8 @@ format!("serves {client}'s read as the leader of epoch {epoch}, although it has 
     /// only a heartbeat, whose response says where its log ends.
     fn send_log_entries_to(&mut self, follower: ActorId, resend_unacked: bool, context: &mut Context<'_>) {
         let (rows, epoch, committed) = (self.range, self.epoch(), self.commit_position);
-        let (sent, lag) = (context.monotonic_time(), context.settings().closed_timestamp_lag);
+        let sent = context.monotonic_time();
+        let lag = context.settings().closed_timestamp_lag;
         let last = self.log().last_write_id();
         let Some(leading) = &mut self.leader_state else { return };
         let oldest = leading.closed_timestamp_candidates.front().filter(|it| it.taken_at + lag <= sent);
@@ -341,7 +342,8 @@ format!("serves {client}'s read as the leader of epoch {epoch}, although it has 
     /// leader may serve requests, and at most [`MAX_CLOSED_TIMESTAMP_CANDIDATES`] per `closed_timestamp_lag` period. A candidate is ready
     /// to send once it is `closed_timestamp_lag` old, and only the newest ready one is kept.
     fn update_closed_timestamp_candidates(&mut self, context: &mut Context<'_>) {
-        let (now, lag) = (context.monotonic_time(), context.settings().closed_timestamp_lag);
+        let now = context.monotonic_time();
+        let lag = context.settings().closed_timestamp_lag;
         let (has_lease, commit_position) = (self.can_serve_requests(context), self.commit_position);
         let Some(leading) = &mut self.leader_state else { return };
         let candidates = &mut leading.closed_timestamp_candidates;
@@ -363,7 +365,8 @@ format!("serves {client}'s read as the leader of epoch {epoch}, although it has 
     /// voter may lack uncommitted writes, because under load some are always in flight.
     fn try_transfer_leadership_to_home_region(&mut self, context: &mut Context<'_>) {
         let (now, settings, needed) = (context.monotonic_time(), context.settings(), self.commit_position);
-        let (election_timeout, voters) = (settings.election_timeout, settings.voter_nodes(self.range));
+        let election_timeout = settings.election_timeout;
+        let voters = settings.voter_nodes(self.range);
         let Some(leading) = &self.leader_state else { return };
         if self.is_in_home_region(context.me()) || now < leading.elected_at + election_timeout * 2 {
             return;
@@ -387,7 +390,8 @@ format!("serves {client}'s read as the leader of epoch {epoch}, although it has 
     /// residency. Every European node already has a replica, so no compliant replacement exists.
     fn inject_repair_abroad_bug(&mut self, context: &mut Context<'_>) {
         let (now, settings, me) = (context.monotonic_time(), context.settings(), context.me());
-        let (election_timeout, voters) = (settings.election_timeout, settings.voter_nodes(self.range));
+        let election_timeout = settings.election_timeout;
+        let voters = settings.voter_nodes(self.range);
         if self.range != RangeId::EuOnly || !settings.potholes.repair_abroad {
             return;
         }

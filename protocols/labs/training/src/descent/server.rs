@@ -182,10 +182,10 @@ impl ParameterServer {
     /// Losing a worker causes a restart at once. A restart discards unsaved steps, so a new worker is admitted only when all
     /// requested steps are saved or `just_checkpointed` is true.
     fn restart_on_membership_change(&mut self, just_checkpointed: bool, context: &mut Context<'_>) {
-        let (now, patience) = (context.monotonic_time(), context.settings().worker_timeout);
+        let (now, timeout) = (context.monotonic_time(), context.settings().worker_timeout);
         self.quarantine_end_by_worker.retain(|_, until| *until > now);
         let heartbeats = self.last_heartbeat_by_worker.iter();
-        let recent = heartbeats.filter(|(_, heard)| now.since(heard.received_at) < patience);
+        let recent = heartbeats.filter(|(_, heard)| now.since(heard.received_at) < timeout);
         let mut alive: SortedMap<_, _> = recent.map(|(worker, heard)| (*worker, heard.incarnation)).collect();
         alive.retain(|worker, _| !self.quarantine_end_by_worker.contains_key(worker));
         // If no worker is alive, keep the generation: a worker that was only silent can then simply continue.
@@ -197,12 +197,12 @@ impl ParameterServer {
         for node in lost.iter().filter(|node| !self.quarantine_end_by_worker.contains_key(*node)) {
             context.report_fact(Fact::RemovesWorker { node: *node });
             context.rule("members", || {
-                format!("removes {node}, which has restarted or has sent no heartbeat for {patience}")
+                format!("removes {node}, which has restarted or has sent no heartbeat for {timeout}")
             });
         }
         let begins = if self.active_incarnations.is_empty() {
             // After the server starts, it waits for all workers, but no longer than the worker timeout.
-            alive.len() == usize::from(context.settings().workers) || now.since(self.started_at) >= patience
+            alive.len() == usize::from(context.settings().workers) || now.since(self.started_at) >= timeout
         } else {
             let is_idle = self.stored_state.checkpoint_step() >= self.stored_state.goal;
             !lost.is_empty() || alive.len() > self.active_incarnations.len() && (is_idle || just_checkpointed)

@@ -398,7 +398,8 @@ impl Worker {
 
     /// Moves to the next phase, once every account has responded in the current one.
     fn advance_phase(&mut self, attempt_id: u64, context: &mut Context<'_>) {
-        let (pace, opening) = (context.settings().commit_mode, context.settings().initial_balance);
+        let pace = context.settings().commit_mode;
+        let opening = context.settings().initial_balance;
         let Some(open) = self.open_transactions.get_mut(&attempt_id) else { return };
         match open.phase {
             Reading => {
@@ -582,7 +583,9 @@ impl Worker {
                 (false, true) => "will retry with new reads",
                 (false, false) => "will retry with its old reads",
             };
-            let (attempt, name, reason) = (open.attempt_count, &open.what, why.to_string());
+            let attempt = open.attempt_count;
+            let name = &open.what;
+            let reason = why.to_string();
             format!(
                 "aborts attempt {attempt} at transaction {name} and {next}, because {reason}",
                 name = transaction_name(name)

@@ -380,6 +380,14 @@ impl Header {
         Ok(())
     }
 
+    /// The ID of the shared setting `id` in this lab; see [`Parameters::built_in_id`].
+    fn shared_id(&self, id: Text) -> Text {
+        if self.settings.iter().all(|own| own.id != id) {
+            return id;
+        }
+        DisplayNames::new(DISPLAY_NAMES).of_lab("yours").original_id(NameKind::Setting, id)
+    }
+
     /// The shared settings with this algorithm's defaults, then its own settings, then its potholes.
     fn parameters(&self, base: &Parameters, card: Option<&RuleCard>) -> Result<Vec<Parameter>, String> {
         let mut all = Vec::new();
@@ -397,7 +405,7 @@ impl Header {
             } else if spec.id == "convergence_time" {
                 spec.doc = "How long the cluster has to recover from a fault before its liveness is judged.";
             }
-            all.push(spec);
+            all.push(Parameter { id: self.shared_id(spec.id), ..spec });
         }
         let switch =
             |doc: String| Parameter::switch(assumptions::SWITCH, true, doc.leak()).changeable_during_run();
@@ -431,7 +439,9 @@ impl Header {
 
     fn all_names(&self) -> Vec<Name> {
         let shared = DISPLAY_NAMES.iter().filter(|name| match name.kind() {
-            NameKind::Setting => self.shared_settings[2..].contains(&name.id()),
+            NameKind::Setting => {
+                self.shared_settings[2..].contains(&name.id()) && self.shared_id(name.id()) == name.id()
+            }
             NameKind::Guarantee => {
                 SHARED_GUARANTEES.contains(&name.id()) || self.has_election_guarantee(name.id())
             }
@@ -448,7 +458,12 @@ impl Header {
                 "Assumptions enforced",
             ),
         ];
-        self.names.iter().chain(shared).copied().chain(settings).collect()
+        let displaced = self.shared_settings.iter().filter(|id| self.shared_id(id) != **id);
+        let displaced = displaced.map(|id| {
+            let title = DisplayNames::new(DISPLAY_NAMES).title(NameKind::Setting, id);
+            Name::setting(self.shared_id(id), format!("{title} (built in)").leak())
+        });
+        self.names.iter().chain(shared).copied().chain(settings).chain(displaced).collect()
     }
 }
 

@@ -39,7 +39,7 @@ impl Algorithm {
     /// Whether the settings are within what `guarantee` assumes. The program's timeouts and the workload's deadlines are chosen
     /// for the default latency.
     fn offers(&self, guarantee: &Guarantee, parameters: &Parameters) -> bool {
-        let change = |id| parameters.get_span(id).cmp(&self.base.get_span(id));
+        let change = |id| parameters.get_span(parameters.built_in_id(id)).cmp(&self.base.get_span(id));
         let max_latency = parameters.get_span("latency_min").max(parameters.get_span("latency_max"));
         let is_slower = max_latency > self.base.get_span("latency_max");
         let is_timely = if guarantee.is_liveness {

@@ -189,7 +189,9 @@ impl Configured {
     pub fn base_parameters(&self) -> Parameters {
         let mut base = self.algorithm.base.clone();
         for &id in &self.algorithm.header.shared_settings {
-            if let (Ok((index, _)), Some(value)) = (base.find(id), self.parameters.get(id)) {
+            if let (Ok((index, _)), Some(value)) =
+                (base.find(id), self.parameters.get(self.parameters.built_in_id(id)))
+            {
                 base.set_value(index, value);
             }
         }
@@ -197,8 +199,10 @@ impl Configured {
         base
     }
 
-    /// A setting's value as Python sees it, with durations in milliseconds.
+    /// A setting's value as Python sees it, with durations in milliseconds. The prefix `built-in:` skips a setting of the lab's own
+    /// that has the same name.
     pub fn setting(&self, id: &str) -> Option<Json> {
+        let id = id.strip_prefix("built-in:").map_or(id, |id| self.parameters.built_in_id(id));
         Some(match self.parameters.value_at(self.parameters.find(id).ok()?.0)? {
             ParameterValue::Switch(is_on) => is_on.into(),
             ParameterValue::Count(count) => count.into(),

@@ -60,7 +60,7 @@ impl Variation {
         let mut run = Self { nodes: self.nodes.clone(), ..Self::none() }.draw(base, rng);
         let mix = if rng.one_in(3) { 0 } else { 1 + rng.random_below(999) as i64 };
         for (id, value) in [
-            ("think_time", ParameterValue::Span(SILENT_THINK_TIME)),
+            (base.parameters.built_in_id("think_time"), ParameterValue::Span(SILENT_THINK_TIME)),
             (
                 "timeout",
                 ParameterValue::Span(base.parameters.get_span("timeout") * rng.pick(&[1, 10, 10, 10])),
@@ -101,8 +101,12 @@ impl Variation {
         if rng.one_in(4) {
             return run;
         }
-        for id in WORKLOAD_SETTINGS.into_iter().filter(|id| !self.fixed.iter().any(|fixed| fixed == id)) {
-            let value = match (id, run.parameters.get(id)) {
+        for setting in WORKLOAD_SETTINGS {
+            let id = base.parameters.built_in_id(setting);
+            if self.fixed.iter().any(|fixed| fixed == id) {
+                continue;
+            }
+            let value = match (setting, run.parameters.get(id)) {
                 ("think_time", Some(ParameterValue::Span(think))) => ParameterValue::Span(Span::millis(
                     (think.0 / 1_000_000 * rng.pick(&THINK_TIME_PERCENTAGES) / 100).max(1),
                 )),
@@ -193,7 +197,8 @@ pub(super) fn is_heavier_load(base: &Parameters, parameters: &Parameters) -> boo
     let per_node = |it: &Parameters| {
         it.get_integer("clients").unsigned_abs().div_ceil(it.get_integer("nodes").max(1).unsigned_abs())
     };
-    parameters.get_span("think_time") < base.get_span("think_time")
+    let think_time = base.built_in_id("think_time");
+    parameters.get_span(think_time) < base.get_span(think_time)
         || per_node(parameters) > per_node(base)
         || ["keys", "request_mix"].iter().any(|id| parameters.get(id) != base.get(id))
 }
@@ -210,7 +215,7 @@ pub fn is_excused_by_load(base: &Parameters, run: &Run, violation: &FoundViolati
 pub(super) fn recovery_time(run: &Run) -> Span {
     const USUAL: Span = Span::secs(2);
     const MARGIN: Span = Span::secs(1);
-    match run.parameters.get("convergence_time") {
+    match run.parameters.get(run.parameters.built_in_id("convergence_time")) {
         Some(ParameterValue::Span(settle)) => settle + MARGIN,
         _ => USUAL + MARGIN,
     }

@@ -60,7 +60,7 @@ class BaseChecker:
         If the lab has groups, a majority of each replicated group must be up too.
         """
         waited = now() - op.start
-        if op.ok or op.node in _down or calm_for() < waited + setting("convergence_time"):
+        if op.ok or op.node in _down or calm_for() < waited + setting("built-in:convergence_time"):
             return
         if (op.response is not None or waited >= setting("timeout") - 1) and _have_majorities():
             outcome = "timed out" if op.response is None else "failed"
@@ -96,7 +96,7 @@ def calm_for() -> int:
 
 def is_overdue(since: int) -> bool:
     """Returns whether the cluster has been calm for the convergence time, counting from `since` at the earliest."""
-    return min(calm_for(), now() - since) >= setting("convergence_time")
+    return min(calm_for(), now() - since) >= setting("built-in:convergence_time")
 
 
 def vary(name: str, usual: Any, *others: Any) -> Any:
