@@ -27,7 +27,7 @@
 //! ```
 //!
 //! ## Potholes
-//! - vote_before_fsync: A follower grants its vote before it is durable. If it crashes in between, it can vote again in the same term, so two candidates can each win a majority.
+//! - vote_before_fsync (a vote reaches the disk before it is sent): A follower grants its vote before it is durable. If it crashes in between, it can vote again in the same term, so two candidates can each win a majority.
 //!
 //! ## Differences
 //! - Entries are never larger than one message.
@@ -37,6 +37,7 @@
 //! pothole is enabled, or removes that line if there is no text, and `+ POTHOLE: text` adds a line. `Section` and `Example` are
 //! optional. An example lists settings and timed commands under which a rare rule fires. `Potholes` is optional
 //! too. It says what each pothole does wrong and how that does harm, for the stories of the failures that it causes.
+//! The optional words in brackets name the safeguard that the pothole removes, for “What saved it”.
 //! A setting that weakens a guarantee can have an entry there too, headed `ID=VALUE`. The `Tell` and `Blame` lines of older cards
 //! are ignored.
 
@@ -95,7 +96,16 @@ pub struct RuleCard {
     pub rules: Vec<Rule>,
     /// How the lab differs from the real system, one difference each.
     pub differences_from_real_system: Vec<String>,
-    pothole_explanations: Vec<(String, String)>,
+    potholes: Vec<PotholeEntry>,
+}
+
+/// An entry under the heading “Potholes”.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct PotholeEntry {
+    id: String,
+    /// Empty if the card names none.
+    safeguard: String,
+    explanation: String,
 }
 
 impl RuleCard {
@@ -106,7 +116,13 @@ impl RuleCard {
 
     /// What the pothole with this ID does wrong, and how that does harm.
     pub fn pothole_explanation(&self, id: &str) -> Option<&str> {
-        self.pothole_explanations.iter().find(|(pothole, _)| pothole == id).map(|(_, text)| text.as_str())
+        self.potholes.iter().find(|entry| entry.id == id).map(|entry| entry.explanation.as_str())
+    }
+
+    /// The correct behaviour that the pothole with this ID removes, such as "a write waits for a majority".
+    pub fn safeguard(&self, id: &str) -> Option<&str> {
+        let entry = self.potholes.iter().find(|entry| entry.id == id && !entry.safeguard.is_empty())?;
+        Some(&entry.safeguard)
     }
 }
 

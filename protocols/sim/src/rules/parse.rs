@@ -1,6 +1,6 @@
 //! Reads a rule card. The parent module describes the format.
 
-use super::{BuggyLineVariant, PseudocodeLine, Rule, RuleCard, StateVariable};
+use super::{BuggyLineVariant, PotholeEntry, PseudocodeLine, Rule, RuleCard, StateVariable};
 
 use std::fmt;
 
@@ -85,7 +85,13 @@ impl RuleCard {
         }
         if section_heading == "Potholes" {
             let (id, text) = item.split_once(": ").ok_or("“- POTHOLE: explanation”")?;
-            self.pothole_explanations.push((id.to_owned(), text.to_owned()));
+            let (id, safeguard) =
+                id.strip_suffix(')').and_then(|head| head.split_once(" (")).unwrap_or((id, ""));
+            self.potholes.push(PotholeEntry {
+                id: id.to_owned(),
+                safeguard: safeguard.to_owned(),
+                explanation: text.to_owned(),
+            });
             return Ok(());
         }
         let (role, text) = item.split_once(": ").ok_or("“- Role: description”")?;

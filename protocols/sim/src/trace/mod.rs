@@ -9,6 +9,7 @@
 pub mod coverage;
 pub mod digest;
 pub mod facts;
+mod queries;
 pub mod subject;
 pub mod timeline_data;
 
