@@ -312,12 +312,36 @@ fn whole_window_100000_arrows(bencher: Bencher<'_, '_>) {
 /// The whole window on each lab's default run, while it plays in real time from its tenth second.
 #[divan::bench(args = catalog::LABS.iter().map(|lab| lab.about().id), sample_count = 240, sample_size = 1)]
 fn playing(bencher: Bencher<'_, '_>, lab: &str) {
-    let Some(lab) = catalog::lab(lab) else { return };
+    play_from(bencher, lab, Time::millis(10_000), None);
+}
+
+/// The same with the outcome of a short pause on screen, in a run that has lasted this many seconds.
+#[divan::bench(consts = [10, 100], args = ["raft", "sharding", "scale"], sample_count = 240, sample_size = 1)]
+fn playing_after_a_fault<const SECONDS: u64>(bencher: Bencher<'_, '_>, lab: &str) {
+    play_from(bencher, lab, Time::millis(1_000 * SECONDS), Some("2s pause n2 for 1s"));
+}
+
+fn play_from(bencher: Bencher<'_, '_>, lab: &str, mut now: Time, fault: Option<&str>) {
+    let Some(mut run) = catalog::lab(lab).map(Run::new) else { return };
+    run.end = run.end.max(now + sim::Span::secs(20));
+    run.commands.extend(fault.and_then(|text| sim::command::parse_timed_command(text).ok()));
+
     let mut saved = SavedState::default();
     saved.layout.first = false;
     saved.layout.reveal_all_panels();
-    let mut app = App::from_state(State::new(Playback::new(Run::new(lab)), saved));
-    let mut now = Time::millis(10_000);
+    let mut state = State::new(Playback::new(run), saved);
+    state.playback.jump_to(RunPosition::end_of(now));
+    if fault.is_some() {
+        state.apply_action(actions::Action::ShowOutcome);
+        state.run_frames_until_idle();
+    }
+
+    // The state must know that the run is playing, but only this benchmark moves it.
+    state.pace.factor = 0.0;
+    if fault.is_some() {
+        state.apply_action(actions::Action::Menu(actions::command::MenuCommand::Play));
+    }
+    let mut app = App::from_state(state);
     frames(bencher, |ui| {
         now += sim::Span::micros(16_667);
         app.state_mut().playback.jump_to(RunPosition::end_of(now));

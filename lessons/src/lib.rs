@@ -260,6 +260,26 @@ pub fn find(id: &str) -> Option<&'static Lesson> {
     PARSED_LESSON_CACHE[index].get_or_init(|| Lesson::parse(id, text).ok()).as_ref()
 }
 
+/// The first lesson in `lab` that uses the setting `set`, which is `ID=VALUE`, or else that lab's first lesson.
+pub fn find_by_setting(lab: &str, set: &str) -> Option<&'static Lesson> {
+    use format::file::StepAction;
+    let has_it = |settings: &[String]| settings.iter().any(|other| other == set);
+    let sets_it = |action: &StepAction| match action {
+        StepAction::Command { command: sim::Command::Set { parameter, value }, .. } => {
+            set.split_once('=') == Some((parameter, value))
+        }
+        StepAction::Lab(spec) => spec.lab_id == lab && has_it(&spec.setting_assignments),
+        _ => false,
+    };
+    let uses_it = |lesson: &&Lesson| {
+        let mut actions = lesson.steps.iter().flat_map(|step| step.setup.iter().chain(&step.solution));
+        has_it(&lesson.set) || actions.any(sets_it)
+    };
+
+    let mut of_lab = all().iter().filter(|lesson| lesson.lab == lab && !lesson.is_review_lesson());
+    of_lab.clone().find(uses_it).or_else(|| of_lab.next())
+}
+
 /// Returns `embedded` or, if this build left it empty, the downloaded text called `name`.
 fn embedded_or_downloaded(name: &str, embedded: &'static str) -> Option<&'static str> {
     if embedded.is_empty() { LESSON_TEXT_LOOKUP.get()?(name) } else { Some(embedded) }

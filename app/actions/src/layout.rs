@@ -59,6 +59,9 @@ pub const RULES_TAB_ID: &str = "Rules";
 /// The ID and title of the view that shows a message diagram of the latest part of the run.
 pub const MESSAGES_TAB_ID: &str = "Messages";
 
+/// The ID of the view that tells what the latest fault did.
+pub const OUTCOME_TAB_ID: &str = "Outcome";
+
 /// One of the overview's pictures, by its index. Its view ID is `Overview/INDEX`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PictureId(pub usize);

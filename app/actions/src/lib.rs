@@ -29,7 +29,7 @@ pub use debug::*;
 pub use focus::TimelineAutoFitTarget;
 pub use history_editor::HistoryEditorAction;
 pub use layout::{CHARTS_TAB_ID, OVERVIEW_TAB_ID, RULES_TAB_ID, SidePanelTab, WindowLayoutMode};
-pub use layout::{ExtraPictureId, MESSAGES_TAB_ID, PictureId};
+pub use layout::{ExtraPictureId, MESSAGES_TAB_ID, OUTCOME_TAB_ID, PictureId};
 pub use orders::OrderAction;
 pub use page::{Overlay, Page};
 pub use panel_actions::PictureSubject;
@@ -110,6 +110,14 @@ pub enum Action {
     Debug(DebugAction),
     /// Controls the summary that explains a run to someone who opens a link to it.
     RunSummary(RunSummaryAction),
+    /// Shows what the latest fault did.
+    ShowOutcome,
+    /// Opens this run at this moment, and shows what its fault did.
+    OpenOutcome(Box<run::Run>, RunPosition),
+    /// Opens the page “One fault, many systems” on the open run's system and fault.
+    TryFaultOnOtherSystems,
+    /// Chooses that page's fault and systems.
+    SetLineup(run::pictures::lineup::LineupSpec),
     /// Shows the next stage of the hints about a failing program.
     NextHint,
     /// Opens the smaller rerun that the story describes, at this moment.

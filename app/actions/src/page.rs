@@ -13,6 +13,8 @@ pub enum Page {
     Practice(PracticeSection),
     Labs,
     Failures,
+    /// One fault in several systems.
+    OneFault,
     Project,
 }
 
@@ -32,7 +34,7 @@ pub enum PracticeSection {
 }
 
 /// Each page's addresses, apart from the weeks'. If a page has two, the address bar shows the first.
-const ADDRESSES: [(&str, Page); 13] = [
+const ADDRESSES: [(&str, Page); 14] = [
     ("home", Page::Home),
     ("lessons", Page::LESSONS),
     ("lessons=electives", Page::Lessons(LessonSection::Electives)),
@@ -44,6 +46,7 @@ const ADDRESSES: [(&str, Page); 13] = [
     ("practice=programs", Page::Practice(PracticeSection::ProgrammingLessons)),
     ("labs", Page::Labs),
     ("failures", Page::Failures),
+    ("one-fault", Page::OneFault),
     ("project", Page::Project),
     ("practice=project", Page::Project),
 ];
@@ -69,6 +72,7 @@ impl Page {
             Self::Practice(_) => "Practice",
             Self::Labs => "Labs",
             Self::Failures => "Failures",
+            Self::OneFault => "One fault, many systems",
             Self::Project => "Project",
         }
     }

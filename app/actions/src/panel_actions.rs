@@ -123,6 +123,8 @@ pub enum ComparisonAction {
 pub enum ComparisonVariation {
     /// One setting differs, written as `PARAM=VALUE`.
     Setting(String),
+    /// The same, but the setting changes only at this time, so that the runs share their past.
+    LateSetting(String, Time),
     /// Compares the open run with a run of the lab that has this ID, using that lab's default settings.
     Lab(&'static str),
 }

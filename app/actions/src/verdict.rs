@@ -12,4 +12,6 @@ pub enum Verdict {
     /// The simulated system does not claim this guarantee, so it neither passes nor fails. The UI describes in text what
     /// happened.
     NotGuaranteed,
+    /// The system is slow or unavailable, which violates no guarantee.
+    Degraded,
 }

@@ -8,6 +8,7 @@ mod geometry;
 pub mod icons;
 pub mod plot;
 pub mod raster;
+pub mod requests;
 pub mod shortcuts;
 pub mod theme;
 pub mod timeline;

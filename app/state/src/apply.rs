@@ -78,6 +78,10 @@ impl State {
             }
             Action::Study(action) => self.apply_study_action(action),
             Action::Problem(action) => self.apply_problem_action(action),
+            Action::ShowOutcome => self.show_outcome(),
+            Action::OpenOutcome(run, moment) => self.open_run_with_outcome(*run, moment),
+            Action::TryFaultOnOtherSystems => run::on_demand::call(|| self.try_fault_on_other_systems()),
+            Action::SetLineup(spec) => self.lineups.spec = spec,
             Action::NextHint => self.give_next_hint(),
             Action::OpenRerun(moment) => self.open_rerun_of_story(moment),
             Action::OpenShrunkRun => self.open_shrunk_run(),

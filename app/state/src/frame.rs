@@ -57,6 +57,7 @@ impl State {
         self.finish_opening_link();
         self.update_scene();
         self.update_move_table();
+        let working = self.poll_lineups() || working;
         // Pausing at a violation seeks back to it, which takes another frame.
         self.pace.is_playing()
             || self.seek_progress.is_some()
@@ -89,6 +90,8 @@ impl State {
         busy |= cfg!(target_arch = "wasm32") && self.search.is_running();
         self.update_highlight();
         busy |= self.poll_alternative_runs();
+        busy |= self.poll_outcome();
+        busy |= self.poll_allowed_search();
         busy |= self.poll_debugger();
         busy |= self.poll_order_check();
         let shows_figures = self.overlay == Some(Overlay::Figures);

@@ -129,6 +129,8 @@ pub struct State {
     /// Background analyses of how the run could have gone: a comparison with another branch, and replays with new seeds that find
     /// when a violation became inevitable.
     alternative_runs: AlternativeRunsState,
+    outcome: failures::outcome::OutcomeState,
+    pub lineups: pages::lineup::Lineups,
     pub debugger: debugger::Debugger,
     /// The home page, or the list of lessons, labs or failures, that is shown in place of the run, if any.
     pub page: Option<Page>,
@@ -220,6 +222,8 @@ impl State {
             highlight_mode: HighlightMode::default(),
             linkable_view_state: LinkableViewState::default(),
             alternative_runs: AlternativeRunsState::default(),
+            outcome: failures::outcome::OutcomeState::default(),
+            lineups: pages::lineup::Lineups::default(),
             debugger: debugger::Debugger::default(),
             page: None,
             history_editor_page: history_editor::HistoryEditorPage::default(),

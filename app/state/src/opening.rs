@@ -228,5 +228,6 @@ impl State {
     pub(super) fn reset_run_analyses(&mut self) {
         self.highlight_mode = HighlightMode::default();
         self.alternative_runs = AlternativeRunsState::default();
+        self.outcome = Default::default();
     }
 }

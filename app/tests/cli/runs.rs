@@ -179,3 +179,16 @@ fn a_run_is_exported_for_other_viewers() {
         assert!(said.err.contains(told), "{}", said.err);
     }
 }
+
+#[test]
+fn a_report_leads_with_what_the_fault_did() {
+    let words = ["run", "raft", "--for", "4s", "--at", "2s partition @leader for 1500ms"];
+    let text = say(&words).out;
+    let places = ["Both clients waited", "What saved it: ", "Availability"].map(|part| text.find(part));
+    assert!(places[0].is_some() && places.is_sorted(), "{text}");
+
+    let outcome = &json(&[&words[..], &["--json"]].concat()).1["outcome"];
+    assert_eq!(outcome["episodes"][0]["disruption"]["clients"], serde_json::json!(["c1", "c2"]));
+    assert_eq!(outcome["service"]["state"], "recovered");
+    assert!(json(&["run", "raft", "--for", "1s", "--json"]).1.get("outcome").is_none());
+}

@@ -176,3 +176,14 @@ fn a_request_to_a_missing_node_is_refused() {
         said.err
     );
 }
+
+#[test]
+fn an_anomaly_that_the_settings_allow_is_listed_but_is_no_violation() {
+    let (code, report) =
+        json(&["break", "percolator", "--set", "isolation=snapshot", "--budget", "1k", "--json"]);
+    let anomaly = &report["allowed"]["anomalies"][0];
+    assert_eq!((code, &anomaly["fix"]), (EXIT_OK, &"isolation=serializable".into()), "{report}");
+
+    let replayed = say(&["replay", anomaly["link"].as_str().unwrap()]);
+    assert!(replayed.out.contains(anomaly["anomaly"].as_str().unwrap()), "{}", replayed.out);
+}

@@ -143,7 +143,7 @@ impl Audit {
 
         // A problem rewords the run's headline. Either form counts as a verdict.
         let state = self.window.state().state();
-        let headlines = [VerdictHeadline::for_playback(&state.playback), state.verdict_headline()];
+        let headlines = [VerdictHeadline::for_consistency(&state.playback), state.verdict_headline()];
         let is_verdict = |text: &str| {
             headlines.iter().any(|it| it.words == text || it.short == text) || text.ends_with(" hold")
         };
@@ -179,7 +179,11 @@ impl Audit {
         let code = self.editor().map_or(Rect::NOTHING, |editor| editor.expand2(vec2(50.0, 0.0)));
         labels.retain(|label| !code.intersects(label.rect));
         found.extend(labels::defects(&labels, scrolling));
-        let axes = labels::count_time_axes(&labels);
+        // A request's bar may be labelled with its wait.
+        let requests = self.window.query_by_label_contains("What clients saw: ").map(|node| node.rect());
+        let ticks =
+            labels.iter().filter(|label| requests.is_none_or(|rows| !rows.contains(label.rect.center())));
+        let axes = labels::count_time_axes(&Vec::from_iter(ticks.cloned()));
         found.extend((axes > 1).then(|| format!("{axes} time axes")));
 
         let app = self.window.state();

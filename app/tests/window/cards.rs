@@ -29,7 +29,7 @@ fn a_node_is_isolated_and_written_to_from_its_card() {
     );
     window.key_press(Key::Escape);
     window.run();
-    window.get_by_label("View: Replicated log");
+    window.get_by_label("View: What your fault did");
 }
 
 #[test]
@@ -107,11 +107,12 @@ fn every_lab_offers_a_valid_request_on_a_client_s_card() {
 fn the_time_bar_seeks_and_expands_without_moving_the_play_button() {
     let mut window = harness(DESK, lab());
     window.run();
-    let (play, axis) =
-        (window.get_by_label("Play").rect(), window.get_by_label("Timeline, current time").rect());
-    window.hover_at(axis.center());
-    window.drag_at(axis.center());
-    window.drop_at(axis.center());
+    let play = window.get_by_label("Play").rect();
+    let below_requests =
+        window.get_by_label_contains("What clients saw: ").rect().center_bottom() + vec2(0.0, 24.0);
+    window.hover_at(below_requests);
+    window.drag_at(below_requests);
+    window.drop_at(below_requests);
     window.run();
     let (first, last) = window.state().timeline().visible_time_range().unwrap();
     let shown = window.state().state().playback.shown_moment().at.seconds();

@@ -5,7 +5,7 @@ use eframe::egui::epaint::ClippedShape;
 use eframe::egui::{Rect, Shape};
 
 /// One line of visible text.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Label {
     pub text: String,
     /// The bounds of its glyphs.

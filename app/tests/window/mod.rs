@@ -20,6 +20,7 @@ mod links;
 mod move_puzzles;
 mod moves;
 mod node_exercises;
+mod outcomes;
 mod pictures;
 mod pointing;
 mod progress;

@@ -60,7 +60,10 @@ impl<'a> SceneChecker<'a> {
             FigureContent::Messages(spec) => MessageDiagram::of(self.playback, spec, &scene.marks).is_empty(),
             FigureContent::Panel(spec) => self.playback.is_panel_empty(spec),
             FigureContent::Orders { is_editable } => !is_editable && self.playback.order_check().is_none(),
-            FigureContent::Cluster(_) | FigureContent::Code(_) | FigureContent::Moves(_) => false,
+            FigureContent::Cluster(_)
+            | FigureContent::Code(_)
+            | FigureContent::Moves(_)
+            | FigureContent::Systems(_) => false,
         };
 
         let reason = "the figure is still empty when the step is complete. A figure begins after the step's “first:” line, so \
@@ -156,6 +159,14 @@ impl<'a> SceneChecker<'a> {
                 if !run::search::every_order::is_available(playback.run()) {
                     reasons.push("“scene: orders” needs a lab that runs a Python program".to_owned());
                 }
+            }
+            FigureContent::Systems(spec) => {
+                reasons.extend(
+                    spec.systems
+                        .is_empty()
+                        .then(|| "“scene: systems” needs “rows=”, as in rows=raft,log:acks=1".to_owned()),
+                );
+                reasons.extend(spec.systems.iter().filter_map(|system| system.to_run(catalog::labs()).err()));
             }
             FigureContent::Code(name) => reasons.extend(self.check_code_name(name).err()),
             FigureContent::Messages(spec) => {
@@ -353,7 +364,7 @@ fn shows(scene: &Scene, target: &Target, playback: &Playback) -> bool {
             target.actors.iter().any(|actor| spec.shows_actor(*actor))
                 || arrows.any(|arrow| spec.shows_actor(arrow.to))
         }
-        FigureContent::Code(_) | FigureContent::Orders { .. } => false,
+        FigureContent::Code(_) | FigureContent::Orders { .. } | FigureContent::Systems(_) => false,
     })
 }
 

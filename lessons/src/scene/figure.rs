@@ -1,6 +1,7 @@
 //! Parses a `scene:` line.
 
 use run::pictures::diagram::{BarSpec, Colouring, DetailSpec, FieldBarSpec, Template};
+use run::pictures::lineup::LineupSpec;
 use run::pictures::scene::{BoardSpec, Figure, FigureContent, PanelSpec};
 use sim::ActorId;
 
@@ -100,6 +101,7 @@ impl FigureLine {
             ("code", _) => return Err("“scene: code” needs the name of a function or a rule".to_owned()),
             ("moves", _) => FigureContent::Moves(BoardSpec::default()),
             ("orders", _) => FigureContent::Orders { is_editable: false },
+            ("systems", _) => FigureContent::Systems(LineupSpec::default()),
             ("cluster", _) => FigureContent::Cluster(Vec::new()),
             ("messages", _) => FigureContent::Messages(Box::default()),
             (id, _) => FigureContent::Panel(PanelSpec { id: id.to_owned(), ..PanelSpec::default() }),
@@ -126,7 +128,7 @@ impl FigureLine {
             FigureContent::Messages(spec) => &spec.actors,
             FigureContent::Panel(spec) => &spec.actors,
             FigureContent::Moves(spec) => &spec.actors,
-            FigureContent::Code(_) | FigureContent::Orders { .. } => &[],
+            FigureContent::Code(_) | FigureContent::Orders { .. } | FigureContent::Systems(_) => &[],
         }
     }
 
@@ -139,6 +141,11 @@ impl FigureLine {
             FigureContent::Orders { .. } => {
                 return Err(format!(
                     "“scene: orders” takes no “{word}”. Put the scope in a “check orders” action"
+                ));
+            }
+            FigureContent::Systems(_) => {
+                return Err(format!(
+                    "“scene: systems” takes no “{word}”. List the systems as in rows=raft,log:acks=1"
                 ));
             }
             FigureContent::Code(_) => {
@@ -159,6 +166,7 @@ impl FigureLine {
         let list = || value.split(',').filter(|word| !word.is_empty()).map(str::to_owned);
         let subject = (name.to_owned(), value.to_owned());
         match (&mut self.figure.content, name) {
+            (FigureContent::Systems(spec), _) => spec.set_option(name, value)?,
             (_, "from") => self.start = parse_start(value)?,
             (FigureContent::Moves(spec), _) => super::board::set_option(spec, name, value)?,
             (FigureContent::Orders { is_editable }, "edit") if value == "on" => *is_editable = true,

@@ -298,6 +298,9 @@ fn fit_to_run(figure: &mut Figure, since: EventId, playback: &Playback) {
             spec.since = since;
             run::on_demand::call(|| super::board::update_names(spec, playback.lab()));
         }
-        FigureContent::Cluster(_) | FigureContent::Code(_) | FigureContent::Orders { .. } => {}
+        FigureContent::Cluster(_)
+        | FigureContent::Code(_)
+        | FigureContent::Orders { .. }
+        | FigureContent::Systems(_) => {}
     }
 }

@@ -215,8 +215,17 @@ impl RunExecution {
 
     /// The most serious thing that has gone wrong so far.
     pub fn harm(&self) -> Option<Harm> {
-        let all = Violated::all(&self.run, &self.trace, &self.guarantee_statuses(), self.event_count());
-        Harm::find(&self.run, &self.trace, &all, self.actual_end_position().at)
+        Harm::find(&self.run, &self.trace, &self.violations(), self.actual_end_position().at)
+    }
+
+    pub(crate) fn violations(&self) -> Vec<Violated> {
+        Violated::all(&self.run, &self.trace, &self.guarantee_statuses(), self.event_count())
+    }
+
+    /// Checks the history that [`Self::poll_reached`] has added, for at most `max_steps` steps.
+    pub(crate) fn catch_up_with_checks(&mut self, max_steps: u64) {
+        self.checker.feed_new_history_steps(&self.trace);
+        self.poll_verdicts_done(max_steps);
     }
 
     /// The number of events so far.
@@ -401,7 +410,7 @@ impl RunExecution {
     }
 
     /// The moment at which the run finished: its scheduled end or, if it was stopped early, the time at which it stopped.
-    fn actual_end_position(&self) -> RunPosition {
+    pub(crate) fn actual_end_position(&self) -> RunPosition {
         let end = if self.stop_reason.is_some() { self.simulation.moment().at } else { self.run.end };
         RunPosition::end_of(end)
     }

@@ -502,6 +502,25 @@ pub struct ClusterView {
     pub state_panels: Vec<StatePanel>,
     /// The pairs of actors that can exchange messages, each listed once.
     pub links: Vec<(ActorId, ActorId)>,
+    /// The part of the data that no running node can serve, if the lab reports one.
+    pub unavailable: Option<UnavailablePart>,
+}
+
+/// Some of a system's shards or similar parts, which clients cannot use while the others still work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct UnavailablePart {
+    /// How many are unavailable.
+    pub count: usize,
+    /// How many there are.
+    pub total: usize,
+    /// What they are called, in the plural.
+    pub noun: &'static str,
+}
+
+impl std::fmt::Display for UnavailablePart {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} of {} {}", self.count, self.total, self.noun)
+    }
 }
 
 impl ClusterView {

@@ -308,7 +308,7 @@ fn parse_errors_are_explained() {
         told("crash 1"),
         "crash: word 2, “1”, should be a node, client, role or site, such as n1, c1, @leader or east"
     );
-    for taken in ["n1", "c1", "n", "n1b", "all", "for", "partition", "east-1"] {
+    for taken in ["n1", "c1", "n", "n1b", "all", "for", "east-1"] {
         assert_eq!(
             told(&format!("site {taken} n1")),
             format!(

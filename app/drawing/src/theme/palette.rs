@@ -52,6 +52,10 @@ pub struct Palette {
     pub broken: Color32,
     /// The background colour behind text in [`Palette::broken`].
     pub broken_background: Color32,
+    /// The colour of a request that is late or has no result, and of a system that is not answering.
+    pub degraded: Color32,
+    /// The background colour behind text in [`Palette::degraded`].
+    pub degraded_background: Color32,
     /// The fill colours for term and version numbers, which cycle through this array. The number is always shown as well.
     pub terms: [Color32; 5],
     /// The colour of text drawn on one of the [`Palette::terms`] fills.
@@ -102,6 +106,8 @@ pub const DARK_PALETTE: Palette = Palette {
     holds_background: colour_from_hex(0x12322C),
     broken: colour_from_hex(0xFF6B62),
     broken_background: colour_from_hex(0x3A1D1E),
+    degraded: colour_from_hex(0xFFA14D),
+    degraded_background: colour_from_hex(0x3A2814),
     terms: [
         colour_from_hex(0x8FA3B8),
         colour_from_hex(0x7DB9EE),
@@ -144,6 +150,8 @@ pub const LIGHT_PALETTE: Palette = Palette {
     holds_background: colour_from_hex(0xE2F5EF),
     broken: colour_from_hex(0xC9302C),
     broken_background: colour_from_hex(0xFCE8E7),
+    degraded: colour_from_hex(0xA35200),
+    degraded_background: colour_from_hex(0xFDF0DA),
     terms: [
         colour_from_hex(0xA9BACB),
         colour_from_hex(0x7FBBEA),
@@ -194,6 +202,7 @@ impl Palette {
         match verdict {
             Verdict::Holds => self.holds,
             Verdict::Violated => self.broken,
+            Verdict::Degraded => self.degraded,
             Verdict::Undecided | Verdict::NotGuaranteed => self.soft,
         }
     }
@@ -203,6 +212,7 @@ impl Palette {
         match verdict {
             Verdict::Holds => self.holds_background,
             Verdict::Violated => self.broken_background,
+            Verdict::Degraded => self.degraded_background,
             Verdict::Undecided | Verdict::NotGuaranteed => self.raised,
         }
     }
@@ -310,6 +320,7 @@ mod tests {
                 ("on act", p.on_accent, p.accent),
                 ("on leader", p.on_leader, p.leader),
                 ("holds", p.holds, p.holds_background),
+                ("degraded", p.degraded, p.degraded_background),
                 ("broken", p.broken, p.broken_background),
             ];
             for ground in [p.background, p.canvas, p.panel, p.raised] {
@@ -319,6 +330,7 @@ mod tests {
                     ("faint", p.faint, ground),
                     ("act", p.accent, ground),
                     ("holds", p.holds, ground),
+                    ("degraded", p.degraded, ground),
                     ("broken", p.broken, ground),
                 ]);
             }

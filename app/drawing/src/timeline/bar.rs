@@ -1,15 +1,16 @@
-//! The timeline with its lanes closed: one axis for the run so far, with its faults, its leaders and the steps of its story.
+//! The timeline with its lanes closed: one axis for the run so far, with its faults, its requests, its leaders and the steps of its story.
 
-use actions::Action;
 use actions::within::Within;
-use eframe::egui::{Align2, Rect, Sense, Shape, Ui, pos2, vec2};
+use actions::{Action, Selection};
+use eframe::egui::{Align2, Rect, Role, Sense, Shape, Ui, WidgetInfo, pos2, vec2};
 use sim::Time;
 use sim::environment::groups::Groups;
 use sim::trace::timeline_data::{RoleCategory, TimelineActorState};
 
 use super::arrows::ArrowFilter;
 use super::axis::{AxisSpacing, TimeAxis, VisibleRange};
-use super::hit_testing::{TimelineHitAreas, add_accessible_names};
+use super::clients::{self, ClientRows, client_rows_height, heading_width};
+use super::hit_testing::{HoverTarget, TimelineHitAreas, add_accessible_names};
 use super::lane_layout::LaneLayout;
 use super::paint::TimelinePainter;
 use super::viewport::TimelineViewport;
@@ -17,6 +18,7 @@ use super::{DragMode, Timeline, TimelineInputs, axis_end_time, latest_time_to_dr
 use crate::canvas::labels::LabelStyle;
 use crate::canvas::overlap::{PaintedElement, PaintedElementKind};
 use crate::theme::{self, FontWeight, TextSize};
+use crate::widgets::marks::BADGE_SIZE;
 
 /// The distances, in points, from the top of the bar to the centre of the flags, to the track's edges and to the tick labels.
 const FLAGS_Y: f32 = 14.0;
@@ -50,14 +52,53 @@ fn merge_close_steps(markers: &[(Time, String)], x: impl Fn(Time) -> f32) -> Vec
 }
 
 impl Timeline {
-    /// Shows the closed timeline. Clicking or dragging on it seeks.
-    pub fn show_as_bar(&mut self, ui: &mut Ui, inputs: TimelineInputs<'_>, groups: &Groups) -> Vec<Action> {
+    /// The bars of what clients saw as they were last painted, for tests.
+    pub fn request_strip(&self) -> &crate::requests::RequestStrip {
+        &self.client_strips.requests
+    }
+
+    /// Shows only what clients saw, as a phone does above its playback controls.
+    pub fn show_as_strip(
+        &mut self,
+        ui: &mut Ui,
+        inputs: TimelineInputs<'_>,
+        clients: ClientRows<'_>,
+    ) -> Vec<Action> {
+        let (rect, response) = ui.allocate_exact_size(ui.available_size(), Sense::click());
+        let playhead = inputs.going_to.unwrap_or(inputs.moment.at);
+        let end = axis_length(latest_time_to_draw(&inputs).max(playhead), axis_end_time(&inputs));
+        let rows = rect.with_min_x(rect.left() + heading_width(0.0, clients.requests.clients));
+
+        let hovered = self.client_strips.show(ui, (rect.left(), rows), end, &clients);
+        ui.painter().vline(
+            clients::x_of(rows, end, playhead),
+            rows.y_range(),
+            (2.0, theme::palette(ui).accent),
+        );
+        response.widget_info(|| WidgetInfo::labeled(Role::Group, true, "Requests"));
+        Vec::from_iter(
+            hovered.filter(|_| response.clicked()).map(|id| Action::Select(Selection::Operation(id))),
+        )
+    }
+
+    /// Shows the closed timeline. Clicking a request selects it, and clicking or dragging elsewhere seeks.
+    pub fn show_as_bar(
+        &mut self,
+        ui: &mut Ui,
+        inputs: TimelineInputs<'_>,
+        groups: &Groups,
+        clients: Option<ClientRows<'_>>,
+    ) -> Vec<Action> {
         let mut actions = Vec::new();
         let (rect, response) = ui.allocate_exact_size(ui.available_size(), Sense::click_and_drag());
+        let client_count = clients.map_or(0, |rows| rows.requests.clients);
+        let rows_height = client_rows_height(client_count);
+        let margin = 16.0 + if clients.is_some() { heading_width(rect.width(), client_count) } else { 0.0 };
         let track = Rect::from_min_max(
-            rect.min + vec2(16.0, TRACK_Y[0]),
-            pos2(rect.right() - 24.0, rect.top() + TRACK_Y[1]),
+            rect.min + vec2(margin, TRACK_Y[0] + rows_height),
+            pos2(rect.right() - 24.0, rect.top() + TRACK_Y[1] + rows_height),
         );
+        let ticks_y = rect.top() + TICKS_Y + rows_height;
         let (known, playhead) = (latest_time_to_draw(&inputs), inputs.going_to.unwrap_or(inputs.moment.at));
         // Dragging to the end of the axis would otherwise lengthen it again and again.
         if !response.dragged() {
@@ -67,6 +108,12 @@ impl Timeline {
         let arrows = &inputs.timeline.arrows;
         let axis = TimeAxis { across: track.x_range(), window, spacing: AxisSpacing::ByTime, arrows };
         self.visible_time_range = Some(axis.visible_time_range());
+
+        let area = Rect::from_x_y_ranges(track.x_range(), track.top() - rows_height..=track.top());
+        let hovered = clients
+            .and_then(|rows| self.client_strips.show(ui, (rect.left() + 16.0, area), self.bar_length, &rows));
+        let marks = clients.map_or(&[][..], |rows| rows.marks);
+        let badges = clients::place_marks(track, self.bar_length, track.bottom() - BADGE_SIZE / 2.0, marks);
 
         self.label_cache.begin_frame(ui.ctx());
         let (palette, painter, rows) = (theme::palette(ui), ui.painter_at(rect), LaneLayout::default());
@@ -93,9 +140,9 @@ impl Timeline {
                 let x = |seconds: f64| {
                     track.left() + track.width() * ((seconds / window.span) as f32).within(0.0, 1.0)
                 };
-                paint_picture_bracket(&mut brush, x(from), x(to), rect.top() + TICKS_Y);
+                paint_picture_bracket(&mut brush, x(from), x(to), ticks_y);
             }
-            None => brush.paint_time_ticks(rect.top() + TICKS_Y, track.bottom()),
+            None => brush.paint_time_ticks(ticks_y, track.bottom()),
         }
         // The playhead's line must not run through a step's number, but may cross anything else.
         let (line, index) = (axis.time_to_x(playhead), brush.things.len());
@@ -110,8 +157,10 @@ impl Timeline {
             let places = [Align2::LEFT_CENTER, Align2::CENTER_CENTER, Align2::RIGHT_CENTER]
                 .map(|at| at.align_size_within_rect(size, inside));
             let lines = steps.iter().map(|it| it.0).chain(flags.iter().map(|it| it.1.at));
-            let is_crossed =
-                |place: &Rect| lines.clone().any(|at| place.x_range().contains(axis.time_to_x(at)));
+            let is_crossed = |place: &Rect| {
+                lines.clone().any(|at| place.x_range().contains(axis.time_to_x(at)))
+                    || badges.iter().any(|centre| place.expand(BADGE_SIZE / 2.0).contains(*centre))
+            };
             if let Some(place) =
                 places.into_iter().find(|place| brush.is_clear_of_labels(*place) && !is_crossed(place))
             {
@@ -130,8 +179,10 @@ impl Timeline {
         self.painted_elements = std::mem::take(&mut brush.things);
         drop(brush);
 
+        let clicked = clients::show_marks(ui, &badges, marks);
+        actions.extend(clicked.and_then(|mark| mark.moment).map(Action::Seek));
         self.drag_mode = DragMode::Seeking;
-        self.handle_pointer(ui, &inputs, &response, &axis, None, &mut actions);
+        self.handle_pointer(ui, &inputs, &response, &axis, hovered.map(HoverTarget::Operation), &mut actions);
         self.handle_keys(ui, &inputs, &response, &axis, &mut actions);
         let hits = TimelineHitAreas::of_flags(ArrowFilter::default(), &inputs.timeline.marks, flags);
         add_accessible_names(ui, &inputs, self.lab_display_names, &hits, &mut actions);

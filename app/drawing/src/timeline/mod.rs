@@ -28,6 +28,7 @@
 pub(crate) mod arrows;
 pub mod axis;
 mod bar;
+mod clients;
 mod frame;
 mod hit_testing;
 mod input;
@@ -41,6 +42,8 @@ pub(crate) mod paint;
 mod tests;
 pub(crate) mod viewport;
 mod zoom;
+
+pub use clients::{ClientRows, client_rows_height};
 
 use actions::TimelineAutoFitTarget;
 use actions::causal_filter::CausalFilter;
@@ -138,6 +141,7 @@ pub struct Timeline {
     previous_frame_view: Option<(VisibleRange, Time)>,
     /// The time at which the axis ends while the lanes are closed.
     bar_length: Time,
+    client_strips: clients::ClientStrips,
     /// The period, in seconds, on the time axis of the picture that was painted in this frame. The closed timeline marks that
     /// period instead of showing a second scale.
     pub picture_period: Option<(f64, f64)>,

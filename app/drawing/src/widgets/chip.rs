@@ -82,7 +82,7 @@ pub const fn verdict_icon(verdict: Verdict) -> Icon {
     match verdict {
         Verdict::Holds => Icon::GuaranteeHolds,
         Verdict::Violated => Icon::GuaranteeViolated,
-        Verdict::Undecided | Verdict::NotGuaranteed => Icon::GuaranteeUndecided,
+        Verdict::Undecided | Verdict::NotGuaranteed | Verdict::Degraded => Icon::GuaranteeUndecided,
     }
 }
 
@@ -145,7 +145,7 @@ fn badge(ui: &mut Ui, verdict: Verdict, text: &str, max_width: f32, role: Role) 
             paint_text_left_aligned(ui, pill, pill.left() + 6.0 + spacing::ICON_SIZE + 7.0, galley);
         }
     }
-    response.on_hover_cursor(CursorIcon::PointingHand)
+    if role == Role::Button { response.on_hover_cursor(CursorIcon::PointingHand) } else { response }
 }
 
 /// Shows a glossary term whose definition is available on hover, on tap and to screen readers.

@@ -275,6 +275,7 @@ pub fn guarantee_status_row(ui: &mut Ui, verdict: Verdict, text: &str) -> Respon
         Verdict::Violated => "violated",
         Verdict::Undecided => "undecided",
         Verdict::NotGuaranteed => "not guaranteed",
+        Verdict::Degraded => "degraded",
     };
     set_accessible_name(ui, &response, Role::Button, &format!("{text}, {status}"));
     if ui.is_rect_visible(rect) {

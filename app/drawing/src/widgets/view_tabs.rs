@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use actions::{Action, CHARTS_TAB_ID, ExtraPictureId, OVERVIEW_TAB_ID, PictureId};
+use actions::{Action, CHARTS_TAB_ID, ExtraPictureId, OUTCOME_TAB_ID, OVERVIEW_TAB_ID, PictureId};
 use eframe::egui::{Align, Label, Layout, Popup, Rect, Ui, UiBuilder, vec2};
 use run::Playback;
 use sim::names::{DisplayNames, NameKind};
@@ -25,7 +25,11 @@ pub fn header_height(ui: &Ui, tab_count: usize) -> f32 {
 }
 
 pub fn tab_title(names: DisplayNames, id: &str) -> Cow<'static, str> {
-    if id == CHARTS_TAB_ID { Cow::Borrowed("Charts") } else { names.title(NameKind::StatePanel, id) }
+    match id {
+        CHARTS_TAB_ID => Cow::Borrowed("Charts"),
+        OUTCOME_TAB_ID => Cow::Borrowed("What your fault did"),
+        _ => names.title(NameKind::StatePanel, id),
+    }
 }
 
 /// The menu for switching between the views beside the cluster.

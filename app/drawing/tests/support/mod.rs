@@ -311,6 +311,7 @@ pub fn desk() -> (ClusterView, TimelineData) {
         }],
         state_panels: vec![desk_strip()],
         links,
+        unavailable: None,
         actors,
     };
     (view, story)
@@ -388,6 +389,7 @@ pub fn first() -> (ClusterView, TimelineData) {
         broken: vec![],
         state_panels: vec![],
         links,
+        unavailable: None,
         actors,
     };
     (view, story)
@@ -434,6 +436,7 @@ pub fn services() -> (ClusterView, TimelineData) {
         broken: vec![],
         state_panels: vec![],
         links,
+        unavailable: None,
         actors,
     };
     for (link, count) in [((c(1), n(1)), 12), ((n(1), n(4)), 3), ((n(2), n(5)), 140)] {
@@ -534,6 +537,7 @@ pub fn crowd(nodes: u16, messages: u64) -> (ClusterView, TimelineData) {
         broken: vec![],
         state_panels: vec![],
         links,
+        unavailable: None,
         actors,
     };
     (view, busy(nodes, 2_000, Time::millis(1000)))

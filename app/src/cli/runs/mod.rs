@@ -5,6 +5,7 @@ pub(crate) mod figure;
 pub(crate) mod former_names;
 pub(crate) mod history;
 pub(crate) mod labs;
+mod outcome;
 pub(crate) mod run;
 pub(crate) mod run_spec;
 pub(crate) mod screenshot;

@@ -18,6 +18,7 @@ use eframe::egui::Theme;
 use sim::RunPosition;
 use window::files::export;
 
+use super::outcome::FaultReport;
 use super::{history, run_spec, story};
 use crate::cli::programs::external;
 use args::inspect::InspectOptions;
@@ -222,6 +223,8 @@ struct DocumentWithStory<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     story: Option<&'a Story>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    outcome: Option<FaultReport>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     requirement: Option<serde_json::Value>,
     #[serde(flatten)]
     inspection: Option<&'a Inspection>,
@@ -243,6 +246,7 @@ fn write_outputs_and_inspection(
         out.print_json(&DocumentWithStory {
             document: &document,
             story: story.as_ref(),
+            outcome: FaultReport::new(run, execution),
             requirement: requirement.map(CheckedRequirement::to_json),
             inspection: Some(inspection),
         })?;
@@ -272,6 +276,7 @@ fn write_outputs_and_report(
         out.print_json(&DocumentWithStory {
             document: &document,
             story: story.as_ref(),
+            outcome: FaultReport::new(run, execution),
             requirement: requirement.map(CheckedRequirement::to_json),
             inspection: None,
         })?;

@@ -2,8 +2,8 @@
 
 use ::run::Run;
 use ::run::report::RunExecution;
-use ::run::story::Story;
 use ::run::story::hints::Hints;
+use ::run::story::{Step, Story};
 use console::{Console, one_line};
 
 /// The width at which a story is wrapped, in characters.
@@ -25,12 +25,19 @@ pub(crate) fn format_story(story: &Story, verdict: &str) -> Vec<String> {
     lines.extend(story.introduction().flat_map(|paragraph| wrap("", paragraph)));
     lines.extend(story.smaller_run.iter().flat_map(|_| wrap("", ABOUT_RERUN)));
     lines.extend(story.steps.first().map(|_| String::new()));
-    for (number, step) in (1..).zip(&story.steps) {
+    lines.extend(format_steps(&story.steps));
+    lines.push(String::new());
+    lines.extend(story.conclusions().flat_map(|paragraph| wrap("", paragraph)));
+    lines
+}
+
+/// Formats numbered steps, each with its time and the lines of code that it quotes.
+pub(crate) fn format_steps(steps: &[Step]) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (number, step) in (1..).zip(steps) {
         lines.extend(wrap(&format!("{number:>3}. {:>9}  ", step.at.to_string()), &step.text));
         lines.extend(step.labelled_code().map(|(label, text)| format!("{label:>20} | {text}")));
     }
-    lines.push(String::new());
-    lines.extend(story.conclusions().flat_map(|paragraph| wrap("", paragraph)));
     lines
 }
 

@@ -11,6 +11,7 @@ use ::run::search::failure_search::{
 };
 use ::run::search::sweep;
 use ::run::story::Story;
+use ::run::story::allowed::Allowed;
 use ::run::verdict::guarantees;
 use console::{CliError, Console, Table};
 use serde_json::json;
@@ -20,7 +21,7 @@ use sim::{RunPosition, Span};
 use state::background::{BackgroundFailureSearch, FailureSearchStatus};
 
 use super::run::{simulate_with_guarantee_checks, trace_digest_at};
-use super::story;
+use super::{outcome, story};
 use crate::cli::programs::external;
 use crate::cli::wording;
 use crate::cli::{EXIT_INCONCLUSIVE, EXIT_OK, EXIT_VIOLATION};
@@ -55,7 +56,14 @@ pub(crate) fn run_violation_search(
     warn_if_idle(&base_run, out);
     let started_at = Instant::now();
     let interrupted = out.interrupt_flag();
-    let search = FailureSearch::within(&base_run, goal, variation_from_args(&args.what, &base_run), budget);
+    let variation = variation_from_args(&args.what, &base_run);
+    // This search is short, so its results come first.
+    let allowed = Allowed::find(&base_run, goal, variation.clone());
+    if !args.json && !allowed.anomalies.is_empty() {
+        out.print_line(&outcome::format_anomalies(&allowed).join("\n"))?;
+    }
+
+    let search = FailureSearch::within(&base_run, goal, variation, budget);
     let mut search = BackgroundFailureSearch::run(search, time_limit.map(|limit| limit.seconds()));
     let elapsed_ms = || u64::try_from(started_at.elapsed().as_millis()).unwrap_or(u64::MAX);
     let mut found_ms = None;
@@ -101,6 +109,7 @@ pub(crate) fn run_violation_search(
         if let Some(story) = &story {
             document["found"]["story"] = json!(story);
         }
+        document["allowed"] = outcome::anomalies_to_json(&allowed);
         document["interrupted"] = stopped_early.into();
         document["no_requests"] = is_idle.into();
         document["undecided"] = json!(doubt);
@@ -122,7 +131,14 @@ pub(crate) fn run_violation_search(
             "Undecided: the search found no violation, but it could have missed one.\n{doubt}"
         ))?;
     } else {
-        out.print_line(&format_report(&base_run, goal, &status, story.as_ref(), wall_ms, stopped_early))?;
+        out.print_line(&format_report(
+            &base_run,
+            goal,
+            &status,
+            (story.as_ref(), &allowed),
+            wall_ms,
+            stopped_early,
+        ))?;
         if let Some(covered) = covered {
             out.print_line(&covered.to_string())?;
         }
@@ -151,8 +167,7 @@ pub(crate) fn run_violation_search(
 fn describe_doubt(run: &Run, goal: SearchGoal, search: &BackgroundFailureSearch) -> Option<String> {
     if is_withdrawn(run, goal) {
         return Some(format!(
-            "These settings do not offer {}, so the search does not count its violations. To see one, script a fault with \
-             `potholes run --at`.",
+            "These settings do not offer {}, so its violations do not count as failures.",
             goal.title(run.lab())
         ));
     }
@@ -290,7 +305,7 @@ fn format_report(
     base_run: &Run,
     goal: SearchGoal,
     status: &FailureSearchStatus,
-    story: Option<&Story>,
+    (story, allowed): (Option<&Story>, &Allowed),
     wall_ms: u64,
     interrupted: bool,
 ) -> String {
@@ -313,6 +328,9 @@ fn format_report(
     }
     let verdict = match goal {
         _ if interrupted => "No violation was found before the search was interrupted.".to_owned(),
+        SearchGoal::AnyViolation if !allowed.anomalies.is_empty() => {
+            "The guarantees that these settings offer held in every run.".to_owned()
+        }
         SearchGoal::AnyViolation => "No violation was found.".to_owned(),
         _ => format!(
             "No violation of {} was found.",
@@ -321,6 +339,7 @@ fn format_report(
     };
     let mut lines =
         vec![verdict, format!("The search tried {effort}, using both random and targeted faults.")];
+    lines.extend(allowed.describe_gaps(base_run).iter().flat_map(|sentence| story::wrap("", sentence)));
     potholes_to_enable_table(base_run, goal)
         .append_to(&mut lines, "To see a violation, enable one of these potholes (planted bugs)");
     lines.join("\n")

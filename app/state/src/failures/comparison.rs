@@ -65,9 +65,18 @@ impl SideBySideComparison {
     /// The titles of the original run and the variant run, in that order: for example "Without fencing" and "With fencing", or
     /// the titles of two labs.
     pub fn run_titles(&self) -> [String; 2] {
-        [&self.with_differing_values(), self.compared_run_playback.run()].map(|run| {
+        let mut variant = self.compared_run_playback.run().clone();
+        if let ComparisonVariation::LateSetting(assignment, _) = &self.difference_from_original {
+            // It was validated when the variant was derived.
+            let _ = variant.parameters.assign(assignment);
+        }
+
+        [&self.with_differing_values(), &variant].map(|run| {
             let setting = match &self.difference_from_original {
-                ComparisonVariation::Setting(assignment) => resolve_setting_assignment(run, assignment),
+                ComparisonVariation::Setting(assignment)
+                | ComparisonVariation::LateSetting(assignment, _) => {
+                    resolve_setting_assignment(run, assignment)
+                }
                 ComparisonVariation::Lab(_) => None,
             };
             match setting {
@@ -85,6 +94,7 @@ impl SideBySideComparison {
         {
             if let Command::Set { parameter, value } = &ours.command
                 && ours != theirs
+                && ours.at == theirs.at
             {
                 // The command was validated when it joined the run.
                 let _ = run.parameters.set(parameter, value);
@@ -127,6 +137,19 @@ pub fn derive_compared_run(run: &Run, variation: &ComparisonVariation) -> Result
             }
             Ok((other, 0))
         }
+        ComparisonVariation::LateSetting(assignment, time) => {
+            let (parameter, value) = assignment.split_once('=').unwrap_or((assignment, ""));
+            let command = Command::Set { parameter: parameter.into(), value: value.into() };
+            run.lab().check(&command, &run.parameters).map_err(|error| error.to_string())?;
+
+            let mut other = run.clone();
+            other
+                .commands
+                .push(sim::TimedCommand::new(RunPosition { at: (*time).min(run.end), after: 0 }, command));
+            other.update_command_names();
+            other.sort_commands();
+            Ok((other, 0))
+        }
         ComparisonVariation::Lab(id) => {
             let lab = catalog::lab(id).ok_or_else(|| format!("There is no lab called “{id}”"))?;
             let mut other = Run::new(lab);
@@ -160,7 +183,7 @@ fn assign_throughout(run: &mut Run, assignment: &str) -> Result<(), String> {
 /// the other lab. `variant_lab` is that run's lab.
 pub fn compared_run_title(variation: &ComparisonVariation, variant_lab: &'static dyn Lab) -> String {
     match variation {
-        ComparisonVariation::Setting(assignment) => {
+        ComparisonVariation::Setting(assignment) | ComparisonVariation::LateSetting(assignment, _) => {
             let names = variant_lab.names();
             let first = assignment.split(',').next().unwrap_or_default();
             let (setting, value) = first.split_once('=').unwrap_or((first, ""));

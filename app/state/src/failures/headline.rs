@@ -5,7 +5,7 @@ use actions::SidePanelTab;
 use actions::verdict::Verdict;
 use check::names::Guarantee;
 use lessons::assignment::judge::unmet::RequirementStatus;
-use run::story::Harm;
+use run::story::{Harm, HarmKind};
 use run::verdict::guarantee_status::{GuaranteeOfferStatus, GuaranteeStatus};
 use run::verdict::guarantees;
 use run::{LiveVerdict, Playback};
@@ -73,32 +73,42 @@ impl VerdictHeadline {
     /// The headline at the current moment. In order of priority, it reports a violated guarantee (lost writes first),
     /// unavailability, an anomaly that the settings allow, or that the guarantees hold.
     pub fn for_playback(playback: &Playback) -> Self {
+        let consistency = Self::for_consistency(playback);
+        let has_failed = playback.harm().is_some_and(|harm| harm.guarantee().is_some() && harm.is_failure());
+        if has_failed || playback.lab_error().is_some() {
+            return consistency;
+        }
+        Self::for_unavailability(playback, true).unwrap_or(consistency)
+    }
+
+    /// The first half of the verdict, which says whether the responses so far are right.
+    pub fn for_consistency(playback: &Playback) -> Self {
         let violation = playback.harm().and_then(|harm| Some((harm, Self::for_violation(playback, harm)?)));
-        if let Some((_, headline)) = violation.as_ref().filter(|(harm, _)| harm.is_failure()) {
-            return headline.clone();
+        match violation {
+            Some((harm, headline)) if harm.is_failure() => headline,
+            _ if playback.lab_error().is_some() => {
+                Self::new(Verdict::Undecided, "Stopped by an error", "", HeadlineSubject::NoViolation)
+            }
+            Some((_, allowed)) => allowed,
+            None => headline_without_violation(playback),
         }
-        if playback.lab_error().is_some() {
-            return Self::new(Verdict::Undecided, "Stopped by an error", "", HeadlineSubject::NoViolation);
-        }
-        if let Some(unserved) = playback.current_outage() {
-            // Labs whose history is checked store data, so the blocked requests are reads and writes.
-            let words = match (playback.is_checker_verdict_overall_result(), unserved.only_writes) {
+    }
+
+    /// The headline for a lost quorum, for leaders that do not last or, if `judges_waits` is set, for requests that get no response.
+    pub(super) fn for_unavailability(playback: &Playback, judges_waits: bool) -> Option<Self> {
+        // Labs whose history is checked store data, so the blocked requests are reads and writes.
+        let outage = playback.current_outage().filter(|_| judges_waits).map(|unserved| {
+            match (playback.is_checker_verdict_overall_result(), unserved.only_writes) {
                 (true, true) => WRITES_BLOCKED_TEXT,
                 (true, false) if are_writes_blocked(playback) => "Reads and writes are blocked",
                 _ => "Requests get no response",
-            };
-            return Self::new(Verdict::Undecided, words, "", HeadlineSubject::Unavailability);
-        }
-        if let Some(words) = quorum_loss_headline(playback) {
-            return Self::new(Verdict::Undecided, words, "", HeadlineSubject::Unavailability);
-        }
-        match (violation, playback.harm()) {
-            (Some((_, allowed)), _) => allowed,
-            (None, Some(harm)) => {
-                Self::new(Verdict::Undecided, &harm.name, "", HeadlineSubject::Unavailability)
             }
-            (None, None) => headline_without_violation(playback),
-        }
+        });
+        let churn =
+            || playback.harm().filter(|harm| harm.kind == HarmKind::Churn).map(|harm| harm.name.as_str());
+
+        let words = outage.or_else(|| quorum_loss_headline(playback)).or_else(churn)?;
+        Some(Self::new(Verdict::Undecided, words, "", HeadlineSubject::Unavailability))
     }
 
     fn no_violation_yet() -> Self {
@@ -135,14 +145,8 @@ impl VerdictHeadline {
         const MAX_VALUE_CHARS: usize = 16;
         let id = harm.guarantee()?;
         let about = HeadlineSubject::of_violation(playback, id);
-        let (verdict, qualifier) = match harm.promised {
-            // A guarantee that only applies later is reported like any other.
-            GuaranteeOfferStatus::Offered | GuaranteeOfferStatus::OfferedOnceFaultsHeal => {
-                (Verdict::Violated, "")
-            }
-            GuaranteeOfferStatus::Outside(_) => (Verdict::NotGuaranteed, " (outside the fault model)"),
-            GuaranteeOfferStatus::No(_) => (Verdict::NotGuaranteed, " (allowed by these settings)"),
-        };
+        let qualifier = harm.qualifier();
+        let verdict = if qualifier.is_empty() { Verdict::Violated } else { Verdict::NotGuaranteed };
         let value = harm.lost_value.as_ref().filter(|value| value.chars().count() <= MAX_VALUE_CHARS);
         let value = value.map_or_else(String::new, |value| format!(": “{value}”"));
         Some(Self::new(verdict, &harm.name, &format!("{value}{qualifier}"), about))

@@ -7,6 +7,7 @@ pub mod fix_check;
 pub mod headline;
 pub(super) mod highlight;
 pub(super) mod hints;
+pub mod outcome;
 pub mod run_summary;
 pub mod search;
 pub mod search_task;

@@ -14,6 +14,7 @@ use run::search::failure_search::{
     CoverageReport, FailureSearch, FoundViolation, SearchBudget, SearchGoal, SearchProgress, ShrinkStats,
     Variation, describe_coverage, relevant_potholes,
 };
+use run::story::allowed::{Allowed, AllowedSearch};
 use run::verdict::guarantees;
 use run::{Playback, Run};
 use sim::lab::InvariantMode;
@@ -29,6 +30,8 @@ const PLAYBACK_MARGIN_BEFORE_FIRST_COMMAND: Span = Span::millis(300);
 pub(crate) const POLL_INTERVAL_SECONDS: f64 = 0.1;
 /// The number of events that a challenge's judge simulates per frame.
 const JUDGED_EVENTS_PER_FRAME: u64 = 4_000;
+/// The same for the search for allowed anomalies.
+const ALLOWED_EVENTS_PER_FRAME: u64 = 8_000;
 
 /// A built-in protocol without potholes is unlikely to fail, so its search budget is divided by this to give a quick answer.
 const CORRECT_LAB_BUDGET_DIVISOR: u64 = 10;
@@ -67,6 +70,9 @@ pub struct ViolationSearch {
     announced_failure: Option<(Run, FoundViolation, ShrinkStats)>,
     /// Whether the learner opened that failure while it was being shrunk, and has not asked for the shrunk run since.
     was_opened_early: bool,
+    /// In free play, the search for the anomalies that the settings allow. The mutex is there for the same reason as the judge's.
+    allowed_search: Option<Mutex<AllowedSearch>>,
+    allowed: Option<Allowed>,
 }
 
 impl ViolationSearch {
@@ -99,6 +105,8 @@ impl ViolationSearch {
             doubt: None,
             announced_failure: None,
             was_opened_early: false,
+            allowed_search: None,
+            allowed: None,
         }
     }
 
@@ -151,6 +159,11 @@ impl ViolationSearch {
     pub fn has_passed(&self) -> bool {
         let is_conclusive = !self.is_idle() && self.doubt.is_none();
         self.coverage.has_used_budget && is_conclusive && self.status.best.is_none() && !self.is_judge_busy
+    }
+
+    /// What the settings allow, once that is known.
+    pub fn allowed(&self) -> Option<&Allowed> {
+        self.allowed.as_ref()
     }
 
     pub fn doubt(&self) -> Option<&str> {
@@ -407,6 +420,19 @@ impl State {
         }
     }
 
+    /// Does one frame's work on the search for allowed anomalies. Returns whether there was any.
+    pub(crate) fn poll_allowed_search(&mut self) -> bool {
+        let Some(search) = self.search.latest_search.as_mut().filter(|search| !search.was_stopped) else {
+            return false;
+        };
+        let Some(running) = &mut search.allowed_search else { return false };
+
+        let running = running.get_mut().unwrap_or_else(PoisonError::into_inner);
+        search.allowed = running.advance(ALLOWED_EVENTS_PER_FRAME).cloned();
+        search.allowed_search.take_if(|_| search.allowed.is_some());
+        true
+    }
+
     fn search_edited_program(&mut self) {
         // Named tests read the editor themselves, and report a syntax error as their result.
         if self.test_suite().is_some() || self.run_edited_program() {
@@ -439,8 +465,13 @@ impl State {
         let Some(task) = self.challenge_task(&base_run, budget) else {
             let budget = self.search.max_events.map_or(budget, SearchBudget::Events);
             let search = FailureSearch::within(&base_run, goal, Variation::around(&base_run, &[]), budget);
-            self.search.latest_search =
-                Some(ViolationSearch::start_in_background(self, search, base_run, budget));
+            let allowed = run::on_demand::call(|| {
+                AllowedSearch::new(&base_run, goal, Variation::around(&base_run, &[]))
+            });
+            self.search.latest_search = Some(ViolationSearch {
+                allowed_search: Some(Mutex::new(allowed)),
+                ..ViolationSearch::start_in_background(self, search, base_run, budget)
+            });
             return;
         };
 

@@ -90,14 +90,16 @@ impl State {
     /// Works on the open run's story until it is complete, as a screenshot needs.
     pub fn finish_story(&mut self) {
         let has_chosen_view = self.selection != Selection::None || self.linkable_view_state.is_exact;
-        if self.playback.harm().is_some() && !has_chosen_view {
+        if self.playback.harm().is_some() && !has_chosen_view && !self.is_outcome_in_front() {
             self.open_story_of_failure();
         }
         while self.playback.harm().is_some()
             && self.playback.advance_seek_and_checks(STORY_EVENTS_PER_FRAME) != run::PlaybackProgress::Done
         {
         }
-        while self.continue_story() || self.continue_fix_check() {}
+        while self.continue_story() || self.continue_fix_check() || self.poll_outcome() || self.poll_lineups()
+        {
+        }
     }
 
     /// Whether the side column tells the story of a failure in the open run.
@@ -114,6 +116,7 @@ impl State {
         let is_editing = self.has_editor() && self.saved.layout.tab != SidePanelTab::ViolationSearch;
         if !is_taken && (is_editing || !self.is_inspector_shown()) {
             self.saved.layout.open_side_panel(SidePanelTab::Verdict);
+            self.withdraw_outcome();
         }
     }
 

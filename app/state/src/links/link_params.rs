@@ -127,8 +127,12 @@ impl ParsedLinkParams {
 }
 
 /// Parses a link's `beside=` parameter, which says how the second run of a side-by-side comparison differs from the first. `text`
-/// is either a changed setting (`PARAM=VALUE`) or another lab's ID. Returns `None` for an unknown lab.
+/// is a changed setting (`PARAM=VALUE`), one that changes at some time (`PARAM=VALUE@2s`), or another lab's ID. Returns `None` for an unknown lab.
 pub fn parse_compared_run_difference(text: &str) -> Option<ComparisonVariation> {
+    if let Some((assignment, time)) = text.split_once('@') {
+        let time = sim::Time::ZERO + time.parse::<sim::Span>().ok()?;
+        return Some(ComparisonVariation::LateSetting(assignment.to_owned(), time));
+    }
     if text.contains('=') {
         return Some(ComparisonVariation::Setting(text.to_owned()));
     }
@@ -258,10 +262,13 @@ impl State {
         let mut link = self.playback.shareable_link();
         if let Some(beside) = &self.beside {
             let difference = match beside.difference_from_original() {
-                ComparisonVariation::Setting(assignment) => assignment.as_str(),
-                ComparisonVariation::Lab(id) => id,
+                ComparisonVariation::Setting(assignment) => assignment.clone(),
+                ComparisonVariation::LateSetting(assignment, time) => {
+                    format!("{assignment}@{}", time.since(sim::Time::ZERO).to_command_syntax())
+                }
+                ComparisonVariation::Lab(id) => (*id).to_owned(),
             };
-            link.push_str(&format!("&beside={}", percent_encode(difference)));
+            link.push_str(&format!("&beside={}", percent_encode(&difference)));
         }
         link + view.to_options().as_str()
     }
@@ -282,7 +289,7 @@ impl State {
             return Some(address);
         }
         if let Some(page) = self.shown_page() {
-            return Some(page.address());
+            return Some(self.address_of(page));
         }
         if self.is_welcome_screen() || self.history.is_some() {
             return Some(String::new());

@@ -1,6 +1,6 @@
 //! Percent-encoding for the values of link parameters.
 
-pub(super) use lessons::format::link_encoding::percent_decode;
+pub(crate) use lessons::format::link_encoding::percent_decode;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 /// Everything but the unreserved characters of RFC 3986.

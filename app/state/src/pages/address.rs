@@ -34,7 +34,20 @@ impl State {
 
     /// Opens the page that `link` leads to. Returns whether there is one.
     pub(crate) fn try_open_page_link(&mut self, link: &str) -> bool {
-        Page::from_link(link).inspect(|page| self.show_page(*page)).is_some()
+        let Some(page) = Page::from_link(link) else { return false };
+        if page == Page::OneFault
+            && let Err(error) = self.lineups.read_address(link)
+        {
+            self.toasts.show_message(format!("Part of this link was ignored: {error}"));
+        }
+        self.show_page(page);
+        true
+    }
+
+    /// The part of the URL of `page` after `#`, with the learner's choices on it.
+    pub(crate) fn address_of(&self, page: Page) -> String {
+        let options = if page == Page::OneFault { self.lineups.address_options() } else { String::new() };
+        page.address() + options.as_str()
     }
 }
 

@@ -8,5 +8,6 @@ pub mod gallery;
 pub mod history;
 pub(crate) mod history_check;
 pub mod home;
+pub mod lineup;
 pub mod pothole_demos;
 pub mod routes;

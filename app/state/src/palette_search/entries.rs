@@ -176,6 +176,12 @@ fn add_page_entries(entries: &mut Vec<SearchEntry>) {
         add(Page::problems(kind), &format!("Practice: {}", kind.title()), kind.title(), kind.description());
     }
     add(
+        Page::OneFault,
+        Page::OneFault.title(),
+        "compare systems, same fault, lineup",
+        "What the same partition or crash does to Raft, Kafka, Dynamo and others",
+    );
+    add(
         Page::Project,
         "Project",
         "build a store, semester project, capstone",

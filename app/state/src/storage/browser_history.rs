@@ -79,7 +79,7 @@ impl State {
         let index = (self.browser_entry_index() as usize).checked_sub(1)?;
         let previous = self.navigation_history.browser.entries.get(index)?;
         match previous.view {
-            View::Page(page) => Some(page.address()),
+            View::Page(page) => Some(self.address_of(page)),
             _ if previous.run == self.run_navigation_index() => Some(self.playback.shareable_link()),
             _ => self.previous_run_link(),
         }

@@ -60,8 +60,12 @@ impl State {
             // Otherwise the message's causal cone would keep the rest of the run dimmed.
             self.select(Selection::None);
         }
+        let is_fault = command.is_fault() && !delivers;
         match self.playback.issue_command_rounded(command, max_rounding) {
             Ok(acted) => {
+                if is_fault {
+                    self.offer_outcome();
+                }
                 self.saved.layout.first = false;
                 self.rearm_alerts_after_run_edit();
                 // Trying again is the normal way to play a puzzle.

@@ -230,6 +230,7 @@ mod tests {
             broken: Vec::new(),
             state_panels: vec![],
             links: Vec::new(),
+            unavailable: None,
         }
     }
 

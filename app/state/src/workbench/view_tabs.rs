@@ -2,7 +2,7 @@
 //! for each lab.
 
 use actions::{
-    CHARTS_TAB_ID, ExtraPictureId, MESSAGES_TAB_ID, OVERVIEW_TAB_ID, PictureId, RULES_TAB_ID,
+    CHARTS_TAB_ID, ExtraPictureId, MESSAGES_TAB_ID, OUTCOME_TAB_ID, OVERVIEW_TAB_ID, PictureId, RULES_TAB_ID,
     WindowLayoutMode,
 };
 use run::pictures::plot::{self, Plot};
@@ -39,6 +39,7 @@ impl State {
         overview
             .into_iter()
             .chain(strips)
+            .chain(self.has_outcome_view().then_some(OUTCOME_TAB_ID))
             .chain(messages)
             .chain(self.saved.layout.figures.then_some(CHARTS_TAB_ID))
             .chain(rules)
@@ -67,7 +68,9 @@ impl State {
         let is_picture = self.chosen_picture().is_some() || self.chosen_extra_picture().is_some();
         let chosen = if is_picture { OVERVIEW_TAB_ID } else { self.chosen_view() };
         // A lesson that names no view describes the lab's first strip.
-        let is_default = |id| self.lesson.is_none() || ![OVERVIEW_TAB_ID, RULES_TAB_ID].contains(&id);
+        let is_default = |id| {
+            id != OUTCOME_TAB_ID && (self.lesson.is_none() || ![OVERVIEW_TAB_ID, RULES_TAB_ID].contains(&id))
+        };
         self.view_ids().min_by_key(|id| (*id != chosen, !is_default(*id))).unwrap_or_default()
     }
 
@@ -79,6 +82,9 @@ impl State {
 
     /// The ID of the view that the user or the lecture has chosen.
     fn chosen_view(&self) -> &str {
+        if self.is_outcome_in_front() {
+            return OUTCOME_TAB_ID;
+        }
         let saved = self.saved.layout.chosen_tab_for_lab(self.lab()).map_or("", |shelf| shelf.strip.as_str());
         self.lecture_view_id().unwrap_or(saved)
     }
@@ -131,6 +137,10 @@ impl State {
         }
         if view_id == STATE_TABLE_ID && !self.has_state_table() {
             return self.open_debugger_for_state_table();
+        }
+        if self.choose_outcome_or_picture(view_id) {
+            self.saved.layout.logs = true;
+            return;
         }
         // The picture is the default outside lessons. Remembering it would replace the strip that a lesson describes.
         let is_default = view_id == OVERVIEW_TAB_ID && self.lesson.is_none();

@@ -99,6 +99,7 @@ pub fn describe_scene(state: &State) -> Option<TextAlternative> {
             FigureContent::Messages(_) => "A message diagram",
             FigureContent::Panel(_) => "A panel of the lab",
             FigureContent::Code(_) => "Code",
+            FigureContent::Systems(_) => "One fault in several systems",
             FigureContent::Orders { .. } => "The result of checking every order",
             FigureContent::Moves(_) => "Each actor's state, and the messages that wait for it",
         };

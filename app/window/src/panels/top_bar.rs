@@ -15,7 +15,7 @@ use eframe::egui::{
     WidgetText, vec2,
 };
 use state::State;
-use state::failures::headline::HeadlineSubject;
+use state::failures::headline::{HeadlineSubject, VerdictHeadline};
 
 use crate::files::web_app;
 use crate::panels::workbench::{mode_switch, scene_bar};
@@ -91,7 +91,19 @@ pub fn show_desktop_bar(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
             }
             if state.is_headline_shown() {
                 ui.add_space(spacing::TIGHT_GAP);
-                show_verdict_badge(ui, state, assignment.is_none() && ui.available_width() > 300.0, actions);
+                let is_split = state.has_split_verdict() && show_service_badge(ui, state, actions);
+                let headline = if is_split {
+                    VerdictHeadline::for_consistency(&state.playback)
+                } else {
+                    state.verdict_headline()
+                };
+                show_headline(
+                    ui,
+                    state,
+                    &headline,
+                    assignment.is_none() && ui.available_width() > 300.0,
+                    actions,
+                );
             }
             if let Some(open) = assignment {
                 ui.add_space(spacing::WIDE_GAP);
@@ -186,7 +198,7 @@ fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<Acti
         Verdict::Holds => "OK",
         Verdict::NotGuaranteed => "Anomaly",
         Verdict::Undecided if headline.about == HeadlineSubject::Unavailability => "Unavailable",
-        Verdict::Undecided => headline.status_badge_text(),
+        Verdict::Undecided | Verdict::Degraded => headline.status_badge_text(),
     };
     let all = [headline.words.as_str(), &headline.short, headline.status_badge_text(), shortest];
     let fitting = all.iter().find(|words| widgets::verdict_badge_width(ui, words) <= room);
@@ -529,7 +541,39 @@ pub fn show_clock(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
 /// Shows a badge with the run's most serious verdict so far, using the long label if `is_wide` is set. Clicking it opens the
 /// verdict panel.
 pub fn show_verdict_badge(ui: &mut Ui, state: &State, is_wide: bool, actions: &mut Vec<Action>) {
-    let headline = state.verdict_headline();
+    show_headline(ui, state, &state.verdict_headline(), is_wide, actions);
+}
+
+/// Shows whether the system is answering, if that is known and leaves room for the other half of the verdict. Returns whether it did.
+fn show_service_badge(ui: &mut Ui, state: &State, actions: &mut Vec<Action>) -> bool {
+    /// The width that the other half needs.
+    const RESERVED_WIDTH: f32 = 150.0;
+    let Some(service) = state.service_headline() else { return false };
+    let room = ui.available_width() - RESERVED_WIDTH;
+    let mut wordings = [service.words.as_str(), service.short].into_iter();
+    let Some(words) = wordings.find(|words| widgets::verdict_badge_width(ui, words) <= room) else {
+        return false;
+    };
+
+    if state.outcome().is_none() {
+        widgets::status_badge(ui, service.verdict, words);
+    } else if widgets::verdict_badge(ui, service.verdict, words).on_hover_text(&service.words).clicked() {
+        actions.push(Action::ShowOutcome);
+    }
+    true
+}
+
+pub(crate) fn service_details_action(state: &State) -> Action {
+    if state.outcome().is_some() { Action::ShowOutcome } else { Action::ShowTab(SidePanelTab::Verdict) }
+}
+
+fn show_headline(
+    ui: &mut Ui,
+    state: &State,
+    headline: &VerdictHeadline,
+    is_wide: bool,
+    actions: &mut Vec<Action>,
+) {
     let room = ui.available_width();
     let words = if is_wide { &headline.words } else { &headline.short };
     let fits = |words: &str| widgets::verdict_badge_width(ui, words) <= room;

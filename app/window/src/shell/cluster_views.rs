@@ -1,15 +1,18 @@
 //! The views that go with the cluster: the lab's overview (or strip, rules or charts) and the timeline. This module builds their
 //! inputs from the app's state and reports their preferred heights.
 
-use actions::{Action, MESSAGES_TAB_ID, RULES_TAB_ID};
+use actions::{Action, MESSAGES_TAB_ID, OUTCOME_TAB_ID, RULES_TAB_ID};
 use drawing::plot::time_series::{self, TimeSeriesPanel};
-use drawing::timeline::{self, Timeline};
+use drawing::requests::Requests;
+use drawing::timeline::{self, ClientRows, Timeline};
 use drawing::whiteboard::{self, OverviewTab, Presentation, StateView, StateViewInputs};
 use eframe::egui::Ui;
+use run::story::outcome::Baseline;
 use run::{LiveVerdict, Playback};
 use sim::{OperationId, Time};
 use state::State;
 
+use crate::panels::failures::outcome::OutcomeTab;
 use crate::panels::workbench::messages::MessagesTab;
 use crate::panels::workbench::rules::RulesTab;
 
@@ -19,6 +22,7 @@ pub struct WidgetsBelowCanvas {
     state_view: StateView,
     overview_tab: OverviewTab,
     messages_tab: MessagesTab,
+    outcome_tab: OutcomeTab,
     rules_tab: RulesTab,
     time_series_panel: TimeSeriesPanel,
     timeline: Timeline,
@@ -37,7 +41,11 @@ impl WidgetsBelowCanvas {
 
     /// New widgets that show the same messages and the same time range.
     pub(super) fn for_picture(&self) -> Self {
-        let mut copy = Self { messages_tab: self.messages_tab.for_picture(), ..Self::default() };
+        let mut copy = Self {
+            messages_tab: self.messages_tab.for_picture(),
+            outcome_tab: self.outcome_tab.for_picture(),
+            ..Self::default()
+        };
         if let Some(range) = self.timeline.user_chosen_visible_range() {
             copy.timeline.request_visible_range(range);
         }
@@ -49,6 +57,7 @@ impl WidgetsBelowCanvas {
         self.timeline = Timeline::default();
         self.overview_tab = OverviewTab::default();
         self.state_view = StateView::default();
+        self.outcome_tab = OutcomeTab::default();
     }
 
     /// Synchronises the timeline's visible time range with shareable URLs. A range from a newly opened URL is applied to this
@@ -77,7 +86,7 @@ pub fn preferred_lab_view_height(state: &State) -> f32 {
     match state.active_lab_view() {
         Some(strip) => StateView::preferred_height(strip),
         None if state.is_overview_shown()
-            || [MESSAGES_TAB_ID, RULES_TAB_ID].contains(&state.active_view_id()) =>
+            || [MESSAGES_TAB_ID, OUTCOME_TAB_ID, RULES_TAB_ID].contains(&state.active_view_id()) =>
         {
             whiteboard::PREFERRED_WHITEBOARD_HEIGHT
         }
@@ -142,6 +151,10 @@ pub(crate) fn view_ui(
         widgets.timeline.picture_period = widgets.overview_tab.period;
     } else if state.active_view_id() == MESSAGES_TAB_ID {
         run::on_demand::call(|| widgets.messages_tab.show(ui, state, tabs, actions));
+    } else if state.active_view_id() == OUTCOME_TAB_ID {
+        if crate::panels::loading::check_downloaded_or_show_status(ui, "the outcome") {
+            run::on_demand::call(|| widgets.outcome_tab.show(ui, state, tabs, actions));
+        }
     } else if state.active_view_id() == RULES_TAB_ID {
         widgets.rules_tab.show(ui, state, tabs, actions);
     } else if state.is_charts_tab_shown() {
@@ -190,18 +203,77 @@ pub fn timeline_ui(ui: &mut Ui, widgets: &mut WidgetsBelowCanvas, state: &State,
     playback_timeline_ui(ui, widgets, state, &state.playback, actions);
 }
 
-/// Shows the open run's timeline with its lanes closed.
+/// The number of the open run's clients.
+pub(crate) fn client_count(state: &State) -> usize {
+    state.playback.timeline().lanes.iter().filter(|lane| lane.actor.is_client()).count()
+}
+
+/// What the open run's clients saw, as far as the time bar of `inputs` may show it.
+fn client_rows<'a>(
+    state: &'a State,
+    inputs: &timeline::TimelineInputs<'_>,
+    no_baseline: &'a Baseline,
+) -> ClientRows<'a> {
+    let playback = &state.playback;
+    let known = if inputs.future { playback.latest_simulated_moment() } else { playback.shown_moment() };
+    let wrong = playback
+        .harm()
+        .filter(|_| state.is_headline_shown())
+        .and_then(|harm| harm.wrong_request(playback.trace()));
+    let requests = Requests {
+        all: &playback.timeline().operations,
+        clients: client_count(state),
+        known: known.at,
+        baseline: state.request_baseline().unwrap_or(no_baseline),
+        wrong,
+        version: playback.trace_version(),
+    };
+
+    // The twin changes only with the run's other commands.
+    let version = requests.version.wrapping_add(playback.run().commands.len() as u64);
+    let twin = state.twin_trace().map(|(trace, reached)| Requests {
+        all: &trace.timeline.operations,
+        known: reached.min(known.at),
+        baseline: no_baseline,
+        wrong: None,
+        version,
+        ..requests
+    });
+    let scene =
+        state.outcome().filter(|_| state.is_outcome_shown()).and_then(|outcome| outcome.scene.as_ref());
+    ClientRows { requests, twin, outcome: state.outcome(), marks: scene.map_or(&[], |scene| &scene.marks) }
+}
+
+/// Shows only what the open run's clients saw.
+pub(crate) fn request_strip_ui(
+    ui: &mut Ui,
+    widgets: &mut WidgetsBelowCanvas,
+    state: &State,
+    actions: &mut Vec<Action>,
+) {
+    let inputs = open_run_timeline_inputs(state);
+    actions.extend(widgets.timeline.show_as_strip(
+        ui,
+        inputs,
+        client_rows(state, &inputs, &Baseline::default()),
+    ));
+}
+
+/// Shows the open run's timeline with its lanes closed, and with what its clients saw if `has_requests` is set.
 pub(crate) fn time_axis_ui(
     ui: &mut Ui,
     widgets: &mut WidgetsBelowCanvas,
     state: &State,
+    has_requests: bool,
     actions: &mut Vec<Action>,
 ) {
     widgets.timeline.set_display_names(state.lab().names());
     let markers = state.analysis_timeline_markers();
     let inputs = timeline_inputs_for(state, &state.playback, &markers);
     let sites = state.lab().sites(state.playback.parameters());
-    actions.extend(widgets.timeline.show_as_bar(ui, inputs, sites.groups()));
+    let no_baseline = Baseline::default();
+    let clients = has_requests.then(|| client_rows(state, &inputs, &no_baseline));
+    actions.extend(widgets.timeline.show_as_bar(ui, inputs, sites.groups(), clients));
 }
 
 /// Shows the timeline of `playback`, which is either the open run (`state.playback`) or one that it is compared with.

@@ -18,7 +18,9 @@ use super::{
 use crate::panels::learning::lesson;
 use crate::panels::top_bar;
 use crate::panels::workbench::{scene_bar, time_controls};
-use crate::shell::cluster_views::{preferred_timeline_height, timeline_ui, view_ui};
+use crate::shell::cluster_views::{
+    client_count, preferred_timeline_height, request_strip_ui, timeline_ui, view_ui,
+};
 
 /// Which of the cluster diagram and the timeline get their own pane in a small window. Without its own pane, each becomes a tab
 /// in the bottom sheet.
@@ -40,6 +42,9 @@ const MIN_CLUSTER_HEIGHT_WITH_TIMELINE: f32 = 250.0;
 const MIN_TIMELINE_HEIGHT: f32 = 110.0;
 /// The available height, in points, above which the cluster diagram gets its own pane on a phone instead of a tab.
 const CLUSTER_PANE_HEIGHT_BREAKPOINT: f32 = 260.0;
+/// The height of the line above what clients saw, and the height that must remain for everything else, in points.
+const REQUESTS_TITLE_HEIGHT: f32 = 24.0;
+const MIN_HEIGHT_BESIDE_REQUESTS: f32 = 440.0;
 /// The cluster's share of the width in landscape.
 const LANDSCAPE_CLUSTER_WIDTH_FRACTION: f32 = 0.54;
 
@@ -49,11 +54,13 @@ impl App {
         let bar = Frame::new().fill(theme::palette(ui).raised).inner_margin(Margin::symmetric(16, 0));
         let state = &self.state;
         let plain = state.is_beginner_mode();
+        let mut requests_height = 0.0;
         if !plain {
             Panel::bottom("controls")
                 .exact_size(PHONE_BOTTOM_BAR_HEIGHT)
                 .frame(bar)
                 .show(ui, |ui| bottom_bar_ui(ui, state, actions));
+            requests_height = self.requests_bar_ui(ui, actions);
         }
         CentralPanel::default().frame(theme::canvas_background_frame(ui)).show(ui, |ui| {
             let whole = ui.max_rect();
@@ -71,7 +78,10 @@ impl App {
             if !areas.has_cluster_pane {
                 return self.bottom_sheet_ui(ui, whole, areas, actions);
             }
-            let sheet = self.bottom_sheet_height(ui, whole.height(), areas);
+            // The cluster gives up the room for the requests, as far as it can, so that a node's card still fits the sheet.
+            let sheet = self.bottom_sheet_height(ui, whole.height() + requests_height, areas);
+            let excess = MIN_CLUSTER_HEIGHT_WITHOUT_TIMELINE - (whole.height() - sheet);
+            let sheet = sheet - excess.clamp(0.0, requests_height);
             let time = if self.state.saved.layout.time && areas.has_timeline_pane {
                 let available_height = whole.height() - sheet - MIN_CLUSTER_HEIGHT_WITH_TIMELINE;
                 let all = timeline::min_height(self.state.playback.timeline());
@@ -104,6 +114,48 @@ impl App {
             let rect = Rect::from_min_max(pos2(whole.left(), canvas.bottom() + time), whole.max);
             self.bottom_sheet_ui(ui, rect, areas, actions);
         });
+    }
+
+    /// Shows what clients saw, under a line that says whether the system is answering. Returns the height that it takes.
+    fn requests_bar_ui(&mut self, ui: &mut Ui, actions: &mut Vec<Action>) -> f32 {
+        let Self { state, panel_states, .. } = self;
+        let rows = timeline::client_rows_height(client_count(state));
+        // A lesson's text, the editor and the timeline's lanes each need the height.
+        let is_crowded = state.lesson.is_some()
+            || state.beside.is_some()
+            || matches!(state.saved.layout.sheet, SidePanelTab::CodeEditor | SidePanelTab::Timeline)
+            || ui.available_height() - rows < MIN_HEIGHT_BESIDE_REQUESTS;
+        if rows == 0.0 || is_crowded {
+            return 0.0;
+        }
+
+        let frame = Frame::new().fill(theme::palette(ui).canvas).inner_margin(Margin::symmetric(16, 0));
+        Panel::bottom("requests")
+            .exact_size(rows + REQUESTS_TITLE_HEIGHT)
+            .resizable(false)
+            .frame(frame)
+            .show(ui, |ui| {
+                let (title, body) =
+                    ui.max_rect().split_top_bottom_at_y(ui.max_rect().top() + REQUESTS_TITLE_HEIGHT);
+                with_clipped_ui(ui, title, "requests title", |ui| {
+                    ui.horizontal_centered(|ui| {
+                        match state.service_headline().filter(|_| state.has_split_verdict()) {
+                            Some(service) => {
+                                let colour = theme::palette(ui).verdict_colour(service.verdict);
+                                let text = theme::secondary_text(ui, &service.words).color(colour).strong();
+                                if ui.add(egui::Label::new(text).sense(egui::Sense::click())).clicked() {
+                                    actions.push(top_bar::service_details_action(state));
+                                }
+                            }
+                            None => drop(ui.label(theme::secondary_text(ui, "What clients saw"))),
+                        }
+                    });
+                });
+                with_clipped_ui(ui, body, "requests", |ui| {
+                    request_strip_ui(ui, &mut panel_states.lower_panes, state, actions)
+                });
+            });
+        rows + REQUESTS_TITLE_HEIGHT
     }
 
     pub(super) fn landscape_bar_ui(&self, ui: &mut Ui, actions: &mut Vec<Action>) {

@@ -8,7 +8,9 @@ use eframe::egui::{Frame, Panel, Rect, Ui, vec2};
 use super::divider::resize_handle_ui;
 use super::{App, CRAMPED_LAYOUT_HEIGHT_BREAKPOINT, with_clipped_ui};
 use crate::panels::workbench::time_controls;
-use crate::shell::cluster_views::{preferred_timeline_height, time_axis_ui, timeline_ui, view_ui};
+use crate::shell::cluster_views::{
+    client_count, preferred_timeline_height, time_axis_ui, timeline_ui, view_ui,
+};
 
 /// The height of the time bar while its lanes are closed, in points.
 const TIME_BAR_HEIGHT: f32 = 80.0;
@@ -151,11 +153,20 @@ impl App {
         let (has_lanes, has_controls) = (self.has_lanes(size.y), self.has_playback_controls());
         let closed = TIME_BAR_HEIGHT.max(2.0 * theme::control_height(ui) + spacing::STANDARD_GAP);
         let is_stacked = has_controls && size.x < MIN_WIDTH_FOR_LANES_BESIDE_CONTROLS;
+        // The debugger needs the height for its values, and two runs for their own timelines.
+        let rows = drawing::timeline::client_rows_height(client_count(&self.state));
+        let has_requests = rows > 0.0
+            && self.state.saved.layout.time
+            && has_controls
+            && !self.state.is_debugging()
+            && self.state.beside.is_none()
+            && size.y - closed - rows >= MIN_CLUSTER_HEIGHT;
         let height = match has_lanes {
             true => (preferred_timeline_height(&self.state) + if is_stacked { closed } else { 0.0 })
                 .min((size.y - MIN_CLUSTER_HEIGHT).max(size.y / 2.0)),
+            false if has_requests => closed + rows,
             false if has_controls || self.state.saved.layout.time => closed,
-            false => return TimeBar { controls: None, time: Rect::ZERO, has_lanes },
+            false => return TimeBar { controls: None, time: Rect::ZERO, has_lanes, has_requests },
         };
         let frame = Frame::new().fill(theme::palette(ui).canvas);
         let panel = Panel::bottom("time bar").exact_size(height.floor()).resizable(false).frame(frame);
@@ -167,7 +178,7 @@ impl App {
             true => bar.with_min_x(controls.right()),
             false => bar,
         };
-        TimeBar { controls: has_controls.then_some(controls), time, has_lanes }
+        TimeBar { controls: has_controls.then_some(controls), time, has_lanes, has_requests }
     }
 
     pub(super) fn time_bar_ui(&mut self, ui: &mut Ui, bar: TimeBar, actions: &mut Vec<Action>) {
@@ -176,9 +187,9 @@ impl App {
             with_clipped_ui(ui, rect, "playback", |ui| time_controls::show(ui, state, actions));
         }
         if state.saved.layout.time && bar.time.width() >= MIN_AXIS_WIDTH {
-            let show = if bar.has_lanes { timeline_ui } else { time_axis_ui };
-            with_clipped_ui(ui, bar.time, "time", |ui| {
-                show(ui, &mut panel_states.lower_panes, state, actions)
+            with_clipped_ui(ui, bar.time, "time", |ui| match bar.has_lanes {
+                true => timeline_ui(ui, &mut panel_states.lower_panes, state, actions),
+                false => time_axis_ui(ui, &mut panel_states.lower_panes, state, bar.has_requests, actions),
             });
         }
     }
@@ -191,6 +202,8 @@ pub(super) struct TimeBar {
     /// The area of the time axis or the lanes.
     time: Rect,
     has_lanes: bool,
+    /// Whether the closed bar has rows for what clients saw.
+    has_requests: bool,
 }
 
 impl TimeBar {

@@ -3,5 +3,6 @@
 pub mod diagram;
 pub mod figure;
 pub mod history_figure;
+pub mod lineup;
 pub mod plot;
 pub mod scene;

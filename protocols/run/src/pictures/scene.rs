@@ -11,6 +11,7 @@ use sim::time::RunPosition;
 use sim::whiteboard::{DiagramItem, Handle, Panel};
 
 use crate::pictures::diagram::DiagramSpec;
+use crate::pictures::lineup::LineupSpec;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Scene {
@@ -56,6 +57,8 @@ pub enum FigureContent {
     Orders {
         is_editable: bool,
     },
+    /// One fault in several systems, each with a run of its own.
+    Systems(LineupSpec),
 }
 
 /// One of the lab's panels, and what it is to be about.

@@ -25,7 +25,7 @@ pub(super) enum Oddity {
 impl Failure {
     /// Whether the sender of the message that `event` delivers crashed while it was in flight.
     pub fn outlives_its_sender(&self, event: EventId) -> bool {
-        let Some((_, arrow)) = self.delivered(event) else { return false };
+        let Some((_, arrow)) = self.trace.delivered(event) else { return false };
         let facts = &self.trace.facts;
         let mut in_flight = facts.range(
             facts.first_fact_index_from_event(arrow.sent_by)..facts.first_fact_index_from_event(event),
@@ -43,7 +43,7 @@ impl Failure {
 
     /// What is unusual about the message that `event` delivers, if anything.
     pub fn oddity_of(&self, event: EventId) -> Option<Oddity> {
-        let ((id, arrow), arrows) = (self.delivered(event)?, &self.trace.timeline.arrows);
+        let ((id, arrow), arrows) = (self.trace.delivered(event)?, &self.trace.timeline.arrows);
         let is_lying = |(_, timed, mark): (_, &TimedCommand, &ExecutedCommand)| match timed.command {
             Command::Byzantine { who: ActorSelector::Actor(who), span, .. } => {
                 who == arrow.from
@@ -56,7 +56,7 @@ impl Failure {
             return Some(Oddity::Byzantine);
         }
         let mut earlier =
-            self.sent_between(arrow.sent, arrow.ended).map(|(_, other)| other).filter(|other| {
+            self.trace.sent_between(arrow.sent, arrow.ended).map(|(_, other)| other).filter(|other| {
                 (other.from, other.to) == (arrow.from, arrow.to)
                     && other.end == MessageOutcome::Delivered
                     && other.end_event < event
@@ -87,7 +87,7 @@ impl Failure {
 impl Narrator<'_> {
     /// A beat for the arrival of the message that `event` delivers, if that is unusual.
     pub fn odd_arrival_beat(&self, event: EventId) -> Option<Beat> {
-        let (oddity, (_, arrow)) = (self.failure.oddity_of(event)?, self.failure.delivered(event)?);
+        let (oddity, (_, arrow)) = (self.failure.oddity_of(event)?, self.failure.trace.delivered(event)?);
         let (from, to, sent) = (arrow.from, arrow.to, arrow.sent);
         let noun = TraceExplainer::new(&self.failure.trace).message_type_noun(&arrow);
         let clause = match oddity {

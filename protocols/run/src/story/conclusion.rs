@@ -144,6 +144,10 @@ impl Conclusion<'_> {
                 "The lab does not promise progress while a fault lasts.".to_owned()
             }
             (_, ViolationCause::NotPromised { sentence }) => format!("This is not a bug. {sentence}"),
+            (_, ViolationCause::Outside { .. }) if harm.is_tolerated_by_default => {
+                "This is a weakness of the design that these settings select. The lab's default design tolerates the same faults."
+                    .to_owned()
+            }
             (_, ViolationCause::Pothole { id, title }) => format!(
                 "The pothole “{title}” {}: {} No rerun showed that turning it off is enough to prevent this.",
                 step.map_or_else(
@@ -185,7 +189,7 @@ impl Conclusion<'_> {
         };
         if let Some((instead, step)) = self.misfire.instead.as_ref().zip(step) {
             let does = format!(
-                "With the change made just before {}, {} {}",
+                "With that setting, {} goes differently: {} {}",
                 self.name_steps(&[step]),
                 instead.actor,
                 instead.explanation
@@ -227,7 +231,7 @@ impl Conclusion<'_> {
                 parts.push(format!("{count} faults and repairs that set the timing"))
             }
             (_, others) => parts.push(format!(
-                "the faults in {}; {} that set the timing",
+                "the faults in {}, with {} that set the timing",
                 self.name_steps(&steps),
                 pluralize(others as u64, "other")
             )),
@@ -242,8 +246,8 @@ impl Conclusion<'_> {
         let has_moves = sim::command::moves::with_mode(&run.commands)
             .any(|(timed, is_move)| is_move && timed.at.at <= self.minimal.harm.at);
         let opening = match (faults.is_empty() && untested.is_empty(), has_moves) {
-            (true, false) => Some("It needs no fault."),
-            (true, true) => Some("Given the order and timing of the moves, it needs no other fault."),
+            (true, false) => Some("No fault is involved."),
+            (true, true) => Some("No fault is involved, apart from the order and timing of the moves."),
             (false, true) => Some("Every rerun keeps the order and timing of the moves."),
             (false, false) => None,
         };
@@ -254,12 +258,12 @@ impl Conclusion<'_> {
             let proof = match failure.commands().all(|(_, timed, _)| run.commands.contains(timed))
                 || !untested.is_empty()
             {
-                true => format!("Without {any}, this run does not fail in this way."),
+                true => format!("Without {any}, it does not happen."),
                 false => {
                     format!("With the other commands left out, the run still fails, but not without {any}.")
                 }
             };
-            sentences.push(format!("Necessary: {}. {proof}", parts.join("; ")));
+            sentences.push(format!("The failure needs {}. {proof}", join_as_prose_list(&parts)));
         }
         if let Some(at) = self.minimal.fails_without_faults_at.filter(|_| !faults.is_empty()) {
             sentences
@@ -277,8 +281,9 @@ impl Conclusion<'_> {
         );
         match spare.len() {
             0 => {}
-            1..=MAX_COMMANDS_LISTED => sentences
-                .push(format!("Not necessary: {}.", Vec::from_iter(spare.iter().map(typed)).join("; "))),
+            1..=MAX_COMMANDS_LISTED => {
+                sentences.push(format!("It does not need {}.", join_as_prose_list(spare.iter().map(typed))))
+            }
             count => sentences.push(format!("The run's other {count} faults and repairs are not necessary.")),
         }
         Conditions {

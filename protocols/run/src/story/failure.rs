@@ -8,13 +8,11 @@ use crate::format::history::find_operation;
 use crate::run::Run;
 use crate::verdict::blame::guarantee_applies_only_after_healing;
 use sim::command::TimedCommand;
-use sim::ids::{ActorId, EventId, MessageId};
+use sim::ids::EventId;
 use sim::names::{Name, NameKind};
 use sim::time::{RunPosition, Time};
 use sim::trace::subject::Subject;
-use sim::trace::timeline_data::{
-    ExecutedCommand, MessageArrow, OperationOutcome, RoleCategory, TimelineActorState,
-};
+use sim::trace::timeline_data::{ExecutedCommand, OperationOutcome};
 use sim::trace::{EventKind, Trace};
 
 /// A run with more faults than this, and with requests that no command asks for, can fail in many unrelated ways.
@@ -40,10 +38,6 @@ impl Failure {
     /// The earliest position at which the first `count` events have happened.
     pub fn position_after_events(&self, count: u64) -> RunPosition {
         crate::playback::position_after_events(&self.trace, &self.run.commands, &self.chaos, count)
-    }
-
-    pub fn time_of(&self, event: EventId) -> Time {
-        self.trace.event(event).map_or(Time::ZERO, |record| record.at)
     }
 
     /// The run's commands up to the harm that are not [given](with_givens), each with its index and its record in the trace.
@@ -84,10 +78,11 @@ impl Failure {
 
     /// Whether the harm is that something has not happened in time, so that the event at which it is noticed is arbitrary.
     pub fn is_deadline(&self) -> bool {
-        let is_by_client = self.delivered(self.harm.event).is_some_and(|(_, arrow)| arrow.to.is_client());
+        let is_by_client =
+            self.trace.delivered(self.harm.event).is_some_and(|(_, arrow)| arrow.to.is_client());
         let is_due = |id| guarantee_applies_only_after_healing(self.run.lab(), id) && !is_by_client;
         // A textbook workload's checker also runs between events.
-        let is_between_events = self.runs_program() && self.time_of(self.harm.event) < self.harm.at;
+        let is_between_events = self.runs_program() && self.trace.time_of(self.harm.event) < self.harm.at;
         self.is_gradual() || is_between_events || self.harm.guarantee().is_some_and(is_due)
     }
 
@@ -130,52 +125,6 @@ impl Failure {
         self.violations
             .iter()
             .any(|it| Some(it.id) == self.harm.guarantee() && !it.violation.operations.is_empty())
-    }
-
-    /// `event`, the event that sent its message or set its timer, and so on backwards.
-    pub fn triggers(&self, event: EventId) -> impl Iterator<Item = EventId> {
-        std::iter::successors(Some(event), |event| {
-            Some(self.trace.event(*event)?.trigger).filter(|it| it < event)
-        })
-    }
-
-    /// The message that `event` delivers.
-    pub fn delivered(&self, event: EventId) -> Option<(MessageId, MessageArrow)> {
-        let EventKind::Deliver(id) = self.trace.event(event)?.kind else { return None };
-        Some((id, self.trace.timeline.arrow(id)?))
-    }
-
-    /// The messages that are in flight at some time between `from` and `to`, or are sent then.
-    pub fn sent_between(
-        &self,
-        from: Time,
-        to: Time,
-    ) -> impl Iterator<Item = (MessageId, MessageArrow)> + Clone {
-        let range = self.trace.timeline.arrow_indices_between(from, to);
-        range.clone().map(|index| MessageId(index as u64)).zip(self.trace.timeline.arrows.range(range))
-    }
-
-    /// The messages that leave in `event`.
-    pub fn sent_in(&self, event: EventId) -> impl Iterator<Item = (MessageId, MessageArrow)> + Clone {
-        let (arrows, at) = (&self.trace.timeline.arrows, self.time_of(event));
-        let first = arrows.partition_point(|arrow| arrow.sent < at);
-        let then = (first as u64..)
-            .map(MessageId)
-            .zip(arrows.range(first..))
-            .take_while(move |(_, arrow)| arrow.sent == at);
-        then.filter(move |(_, arrow)| arrow.sent_by == event)
-    }
-
-    pub fn becomes_leader(&self, actor: ActorId, event: EventId) -> bool {
-        let band = self
-            .trace
-            .timeline
-            .lane(actor)
-            .and_then(|lane| lane.bands.get(lane.bands.partition_point(|it| it.event < event)));
-        band.is_some_and(|it| {
-            it.event == event
-                && matches!(it.state, TimelineActorState::Role(role) if role.rank == RoleCategory::Leader)
-        })
     }
 
     /// If the harm is that a request gets no response, returns the events that its messages led to, in order.

@@ -64,8 +64,10 @@ type Loss = (MessageId, MessageArrow, EventId);
 /// The messages that commands have cost between `from` and the harm.
 fn losses(failure @ Failure { trace, harm, .. }: &Failure, from: Time) -> Vec<Loss> {
     let finder = MessageLossCauseFinder::new(&trace.timeline.sites, &trace.timeline.marks);
-    let lost =
-        failure.sent_between(from, harm.at).filter(|(_, it)| it.end.is_lost() && it.end_event <= harm.event);
+    let lost = failure
+        .trace
+        .sent_between(from, harm.at)
+        .filter(|(_, it)| it.end.is_lost() && it.end_event <= harm.event);
     lost.take(MAX_FACTS_READ)
         .filter_map(|(id, it)| Some((id, it, finder.cause_of_loss(&it)?.event)))
         .collect()
@@ -120,8 +122,10 @@ pub(super) async fn add_faults(
         .iter()
         .min_by_key(|it| (it.purpose != Purpose::Misfire, it.event))
         .filter(|_| is_busy && !failure.is_deadline());
-    let losses =
-        losses(failure, Time(first.map_or(0, |it| failure.time_of(it.event).0.saturating_sub(SLACK.0))));
+    let losses = losses(
+        failure,
+        Time(first.map_or(0, |it| failure.trace.time_of(it.event).0.saturating_sub(SLACK.0))),
+    );
     let mut faults = Vec::from_iter(all.iter().map(|command| Fault::new(narrator, *command, &losses, beats)));
     if is_busy {
         keep_direct_faults(reruns, narrator, (original, minimal), beats, &mut faults).await;
@@ -177,7 +181,7 @@ pub(super) async fn add_faults(
     (counterfactuals, omitted)
 }
 
-fn is_repair(command: &Command) -> bool {
+pub(super) fn is_repair(command: &Command) -> bool {
     matches!(
         command,
         Command::Heal(_)
@@ -211,7 +215,7 @@ fn time_of_repair(failure: &Failure, timed: &TimedCommand, mark: &ExecutedComman
         _ => false,
     });
     let restart = restarts(&failure.trace, failure.harm.event).into_iter().find(|it| it.1 == mark.event);
-    repair.map(|(.., it)| it.at).or(restart.map(|(.., event)| failure.time_of(event)))
+    repair.map(|(.., it)| it.at).or(restart.map(|(.., event)| failure.trace.time_of(event)))
 }
 
 /// Describes the cluster just before the first of `beats`, which `count` faults that are not told have brought about.
@@ -278,7 +282,7 @@ impl<'a> Fault<'a> {
         };
         let strikes = beats.iter().filter(|it| it.purpose == Purpose::Misfire && it.event > mark.event);
         let struck_links = Vec::from_iter(
-            strikes.filter_map(|it| failure.delivered(it.event)).map(|(_, it)| (it.from, it.to)),
+            strikes.filter_map(|it| failure.trace.delivered(it.event)).map(|(_, it)| (it.from, it.to)),
         );
         let rank = |(id, arrow): &&(MessageId, MessageArrow)| {
             // Nodes that stop hearing from their leader replace it, which explains more than the votes that are lost afterwards.
@@ -328,7 +332,7 @@ impl<'a> Fault<'a> {
         let hit = Vec::from_iter(self.actors.iter().copied().chain(ends));
         let touches = |beat: &Beat| {
             let (at, node) =
-                (failure.time_of(beat.event), failure.trace.event(beat.event).and_then(|it| it.actor));
+                (failure.trace.time_of(beat.event), failure.trace.event(beat.event).and_then(|it| it.actor));
             let is_hit = node.iter().chain(&beat.actors).any(|it| it.is_node() && hit.contains(it));
             let is_strike =
                 beat.purpose == Purpose::Misfire && node.is_some_and(|it| self.actors.contains(&it));
@@ -536,16 +540,17 @@ pub(super) async fn add_crashes(
     let is_blamed =
         |event: EventId| beats.iter().any(|it| it.event == event && it.purpose == Purpose::Misfire);
     let is_told = |node, crash| {
-        beats
-            .iter()
-            .any(|it| failure.time_of(it.event) == failure.time_of(crash) && it.actors.contains(&node))
+        beats.iter().any(|it| {
+            failure.trace.time_of(it.event) == failure.trace.time_of(crash) && it.actors.contains(&node)
+        })
     };
     all.retain(|(node, crash, restart)| is_told(*node, *crash) && !is_blamed(*restart));
     for (node, crash, restart) in all.into_iter().take_while(|_| !reruns.is_exhausted()) {
         let mut same = restarts(&remedy.rerun.trace, EventId(u64::MAX)).into_iter();
         let is_same = |(other, _, event): &(ActorId, EventId, EventId)| {
             *other == node
-                && remedy.rerun.trace.event(*event).map(|record| record.at) == Some(failure.time_of(restart))
+                && remedy.rerun.trace.event(*event).map(|record| record.at)
+                    == Some(failure.trace.time_of(restart))
         };
         let Some((.., fixed_restart)) = same.find(is_same) else { continue };
         let mut replay = Replay::new(&reruns.quickened(&failure.run), &reruns.meter);

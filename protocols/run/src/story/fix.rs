@@ -75,7 +75,7 @@ pub(super) async fn find(reruns: &Reruns, run: &Run, trace: &Trace, harm: &Harm)
 }
 
 /// Every value of each switch and choice that configures the protocol.
-fn alternatives(run: &Run) -> impl Iterator<Item = Change> {
+pub(super) fn alternatives(run: &Run) -> impl Iterator<Item = Change> {
     let specs = run.parameters.specs().iter().enumerate();
     specs.filter(|(_, spec)| !spec.pothole && !SCENARIO_SETTINGS.contains(&spec.id)).flat_map(
         |(index, spec)| {
@@ -89,6 +89,18 @@ fn alternatives(run: &Run) -> impl Iterator<Item = Change> {
             values.into_iter().map(move |value| Change { index, value, pothole: None })
         },
     )
+}
+
+/// The values near those of the protocol's counts, such as quorum sizes, nearest first.
+pub(super) fn nearby_counts(run: &Run) -> impl Iterator<Item = Change> {
+    [1, -1, 2, -2].into_iter().flat_map(move |step: i64| {
+        run.parameters.specs().iter().enumerate().filter_map(move |(index, spec)| {
+            let ParameterKind::Count { min, max } = spec.kind else { return None };
+            let count = run.parameters.get_integer(spec.id).checked_add(step)?;
+            let is_valid = (min..=max).contains(&count) && !SCENARIO_SETTINGS.contains(&spec.id);
+            is_valid.then_some(Change { index, value: ParameterValue::Count(count), pothole: None })
+        })
+    })
 }
 
 /// Some potholes also select the mode that they belong to, such as strict quorums, so turning one off withdraws the guarantee
@@ -128,8 +140,9 @@ fn candidates(run: &Run, trace: &Trace, harm: &Harm) -> Vec<Change> {
         let spec = &specs[*index];
         !spec.pothole && !TIMING_SETTINGS.contains(&spec.id) && !SCENARIO_SETTINGS.contains(&spec.id)
     };
+    // Labs declare a mode before the settings that refine it, so a later setting is the smaller change.
     let mut resets: Vec<Change> =
-        changed_settings(run).into_iter().filter(is_relevant).map(|index| reset(index, None)).collect();
+        changed_settings(run).into_iter().rev().filter(is_relevant).map(|index| reset(index, None)).collect();
     resets.order_by(|change| match specs[change.index].kind {
         ParameterKind::Switch | ParameterKind::Choice(_) => 0,
         ParameterKind::Count { .. } => 1,
@@ -140,7 +153,9 @@ fn candidates(run: &Run, trace: &Trace, harm: &Harm) -> Vec<Change> {
         let offers_it = |change: &Change| {
             lab.claims(&change.applied_to(run).parameters).iter().any(|claim| claim.guarantee == id)
         };
-        changes.extend(resets.iter().copied().chain(alternatives(run)).filter(offers_it));
+        changes.extend(
+            resets.iter().copied().chain(alternatives(run)).chain(nearby_counts(run)).filter(offers_it),
+        );
     }
     changes.extend(resets);
     changes

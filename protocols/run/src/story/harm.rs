@@ -61,6 +61,8 @@ pub struct Harm {
     pub witnesses: Vec<OperationId>,
     /// Whether the lab promised that this would not happen.
     pub promised: GuaranteeOfferStatus,
+    /// Whether a fault is outside the fault model only because of the settings, as a pause is for Redlock.
+    pub(super) is_tolerated_by_default: bool,
     /// The checker's or the monitor's own description.
     pub(super) evidence: String,
     /// For an invariant, what its violation is about. Otherwise the client that saw it.
@@ -155,6 +157,30 @@ impl Harm {
         !matches!(self.promised, GuaranteeOfferStatus::No(_))
     }
 
+    /// The request whose response was wrong: the write that was lost, or the response that revealed the violation.
+    pub fn wrong_request(&self, trace: &Trace) -> Option<OperationId> {
+        let mut witnesses = self.witnesses.iter().filter_map(|id| find_operation(trace, *id));
+        let wrong = match self.lost_value {
+            _ if self.is_about_progress() => None,
+            Some(_) => witnesses.rfind(|write| write.is_ok() && written_text(write) == self.lost_value),
+            None => witnesses.find(|witness| witness.completed_by == Some(self.event)),
+        };
+        wrong.map(|operation| operation.id)
+    }
+
+    /// What follows the name of a violation that the lab did not rule out. It starts with a space, unless it is empty.
+    pub fn qualifier(&self) -> &'static str {
+        match self.promised {
+            // A guarantee that only applies later is reported like any other.
+            GuaranteeOfferStatus::Offered | GuaranteeOfferStatus::OfferedOnceFaultsHeal => "",
+            GuaranteeOfferStatus::Outside(_) if self.is_tolerated_by_default => {
+                " (these settings do not tolerate this fault)"
+            }
+            GuaranteeOfferStatus::Outside(_) => " (outside the fault model)",
+            GuaranteeOfferStatus::No(_) => " (allowed by these settings)",
+        }
+    }
+
     /// Whether `other`, in a similar run, loses the same value as this harm, if this one loses any.
     pub(super) fn has_same_victim(&self, other: &Self) -> bool {
         self.lost_value.is_none() || self.lost_value == other.lost_value
@@ -231,6 +257,7 @@ impl Harm {
             event: violation.event,
             witnesses,
             promised: promised.clone(),
+            is_tolerated_by_default: is_tolerated_by_default(run, trace, violated),
             evidence: violation.sentence.clone(),
             about: identifying(subjects_of_violation(lab, trace, violated)),
         }
@@ -278,6 +305,7 @@ impl Harm {
             kind,
             name: name.to_owned(),
             lost_value: None,
+            is_tolerated_by_default: false,
             evidence: sentence.clone(),
             about: Vec::new(),
             sentence,
@@ -287,6 +315,15 @@ impl Harm {
             promised: GuaranteeOfferStatus::No("No guarantee applies while faults are active.".to_owned()),
         }
     }
+}
+
+/// Whether `violated` is blamed on a fault under which the lab's default settings would offer the guarantee.
+fn is_tolerated_by_default(run: &Run, trace: &Trace, violated: &Violated) -> bool {
+    let with_defaults =
+        || attribute_violation(&Run::new(run.lab()), trace, violated.id, violated.violation.event);
+    matches!(violated.promised, GuaranteeOfferStatus::Outside(_))
+        && run.lab().code(&run.parameters).is_none()
+        && with_defaults() == ViolationCause::SimulatorBug
 }
 
 /// Returns the description of a violation without the proof that follows its first sentence, unless that sentence is too short

@@ -21,7 +21,7 @@ use sim::time::{Span, Time};
 use sim::trace::digest::hash_of;
 use sim::trace::subject::Subject;
 use sim::trace::timeline_data::{OperationRecord, Value};
-use sim::trace::{FactRecord, Trace};
+use sim::trace::{EventKind, FactRecord, Trace};
 use std::cmp::Reverse;
 
 /// The score that a clue needs while the story has this many steps or fewer, not counting its faults.
@@ -82,7 +82,7 @@ fn collect_clues<'a>(narrator: &Narrator<'a>, misfire: &Misfire) -> Vec<Clue<'a>
         Vec::from_iter(operations.flat_map(|it| [Some(it.invoked_by), it.completed_by]).flatten());
     of_requests.sort_unstable();
     let is_clue = |event: EventId| {
-        narrator.failure.time_of(event) > Time::ZERO && of_requests.binary_search(&event).is_err()
+        narrator.failure.trace.time_of(event) > Time::ZERO && of_requests.binary_search(&event).is_err()
     };
     let facts = trace.facts.range(..trace.facts.first_fact_index_from_event(EventId(harm.event.0 + 1)));
     let facts =
@@ -205,7 +205,7 @@ impl<'a> Judge<'a> {
                 it.event > write.invoked_by && values.iter().any(|value| it.subjects.contains(value))
             };
             let is_request =
-                |event: &EventId| failure.delivered(*event).is_some_and(|(_, it)| it.from == client);
+                |event: &EventId| failure.trace.delivered(*event).is_some_and(|(_, it)| it.from == client);
             SortedSet::from_iter(clues.iter().filter(has_value).map(|it| it.event).filter(is_request))
         };
         let receipts = writes
@@ -215,10 +215,11 @@ impl<'a> Judge<'a> {
             .into_iter()
             .flatten()
             .collect();
-        let victories = clues.iter().filter(|it| failure.becomes_leader(it.actor, it.event)).take(MAX_LINKS);
+        let victories =
+            clues.iter().filter(|it| failure.trace.becomes_leader(it.actor, it.event)).take(MAX_LINKS);
         let own_triggers = |won: &Clue<'_>| {
             let is_own = |it: &EventId| trace.event(*it).is_some_and(|it| it.actor == Some(won.actor));
-            Vec::from_iter(failure.triggers(won.event).skip(1).take(MAX_HOPS).filter(is_own))
+            Vec::from_iter(failure.trace.triggers(won.event).skip(1).take(MAX_HOPS).filter(is_own))
         };
         let previous_writes = |firing: &'a RuleFiring| {
             let facts = subjects_of_facts(trace, firing.event).chain(firing.subjects.iter().cloned());
@@ -234,7 +235,7 @@ impl<'a> Judge<'a> {
         };
         let ends = narrator.witnesses.iter().filter_map(|it| it.completed_by);
         let witness_chains = ends
-            .flat_map(|end| failure.triggers(end).take(MAX_HOPS))
+            .flat_map(|end| failure.trace.triggers(end).take(MAX_HOPS))
             .chain(narrator.witnesses.iter().map(|it| it.invoked_by));
         let actors = findings.misfire.firings.iter().map(|it| it.actor);
         let mut encounters = Vec::new();
@@ -246,16 +247,17 @@ impl<'a> Judge<'a> {
             };
             encounters.extend(
                 failure
+                    .trace
                     .triggers(end)
                     .take(MAX_REQUEST_HOPS)
                     .take_while(|it| *it > last.invoked_by)
                     .filter(is_culprit)
                     .last(),
             );
-            let is_slow = last.invoked + SLACK < failure.time_of(end);
+            let is_slow = last.invoked + SLACK < failure.trace.time_of(end);
             let is_sent = |it: &&Clue<'_>| {
                 (last.invoked_by..end).contains(&it.event)
-                    && failure.delivered(it.event).is_some_and(|(_, it)| it.from == last.client)
+                    && failure.trace.delivered(it.event).is_some_and(|(_, it)| it.from == last.client)
             };
             let own = clues
                 .iter()
@@ -269,12 +271,13 @@ impl<'a> Judge<'a> {
             counterfactuals: findings.counterfactuals,
             with_fix: findings.remedy.map(|it| identities(&it.rerun.trace, harm.at + SLACK)),
             pasts: key_events.clone().map(|event| compute_causal_past(trace, event)).collect(),
-            chains: key_events.flat_map(|event| failure.triggers(event).take(MAX_HOPS)).collect(),
+            chains: key_events.flat_map(|event| failure.trace.triggers(event).take(MAX_HOPS)).collect(),
             reads: reads.filter_map(|it| narrator.response_event(it)).collect(),
             last_sender: failure
+                .trace
                 .triggers(harm.event)
                 .take(2)
-                .find_map(|it| failure.delivered(it))
+                .find_map(|it| failure.trace.delivered(it))
                 .map(|(_, it)| narrator.deciding_event(it.sent_by))
                 .filter(|_| {
                     !failure.is_deadline()
@@ -319,7 +322,7 @@ impl<'a> Judge<'a> {
         }
 
         let message_of = |event: EventId| {
-            let (id, arrow) = failure.delivered(event)?;
+            let (id, arrow) = failure.trace.delivered(event)?;
             Some((arrow.from, arrow.to, arrow.kind, &evidence.message(id)?.subjects))
         };
         let message = message_of(clue.event)?;
@@ -370,7 +373,7 @@ impl<'a> Judge<'a> {
             // A busy run has many incidents with the same key or account.
             (
                 failure.is_busy()
-                    && failure.time_of(event) + REACH < failure.time_of(self.start)
+                    && failure.trace.time_of(event) + REACH < failure.trace.time_of(self.start)
                     && !(is_central && failure.is_deadline()),
                 -9,
             ),
@@ -432,7 +435,7 @@ pub(super) async fn add_links(
     let (mut leaders, mut later_kinds) = (SortedSet::new(), SortedSet::new());
     for clue in &mut clues {
         let is_election = matches!(&clue.source, Source::Fact(fact) if fact.is_key_event)
-            && failure.becomes_leader(clue.actor, clue.event);
+            && failure.trace.becomes_leader(clue.actor, clue.event);
         clue.score = judge.score(clue, is_election && leaders.insert(clue.actor));
         // Work that never finishes is explained by its last steps.
         if failure.is_deadline()
@@ -448,7 +451,7 @@ pub(super) async fn add_links(
     clues.retain(|clue| {
         let mut same = beats.iter().filter(|beat| beat.event == clue.event && beat.purpose != Purpose::Fault);
         same.next().is_none()
-            || failure.becomes_leader(clue.actor, clue.event)
+            || failure.trace.becomes_leader(clue.actor, clue.event)
                 && judge.misfire.firings.iter().any(|it| it.event == clue.event)
     });
     let mut decisions = SortedSet::from_iter(findings.misfire.firings.iter().map(|it| it.source_location));
@@ -494,23 +497,67 @@ pub(super) async fn add_links(
         let strike = findings.misfire.strike_in(best.event).filter(|it| decisions.insert(it.source_location));
         beats.extend(strike.map(|it| Beat::of_rule(it, Purpose::Link)));
         beats.extend(
-            (strike.is_none() || failure.becomes_leader(best.actor, best.event)).then(|| best.to_beat()),
+            (strike.is_none() || failure.trace.becomes_leader(best.actor, best.event))
+                .then(|| best.to_beat()),
         );
         clues.retain(|other| other.event != best.event);
-        let at = failure.time_of(best.event);
+        let at = failure.trace.time_of(best.event);
         for other in &mut clues {
             // The other replicas do the same with the same data, and whoever hears of it reports it in other words.
             let is_culprit =
                 findings.misfire.firings.iter().any(|it| it.actor == other.actor && it.actor != best.actor);
-            let is_soon = failure.time_of(other.event).0.abs_diff(at.0) <= ECHO_TIME.0 && !is_culprit;
+            let is_soon = failure.trace.time_of(other.event).0.abs_diff(at.0) <= ECHO_TIME.0 && !is_culprit;
             let is_echo = is_soon
                 && best
                     .subjects
                     .iter()
                     .all(|it| other.subjects.contains(it) || matches!(it, Subject::Actor(_)));
-            let is_alike = other.kind == best.kind && !failure.becomes_leader(other.actor, other.event);
+            let is_alike = other.kind == best.kind && !failure.trace.becomes_leader(other.actor, other.event);
             other.score -= total([(is_alike, 3), (is_echo, 4)]);
         }
+    }
+    add_timeout(narrator, &clues, beats);
+    add_named_actors(narrator, &clues, beats);
+}
+
+/// Tells the first time after a fault at which a node stops waiting for a client of the story, as when its lease expires.
+fn add_timeout(narrator: &Narrator<'_>, clues: &[Clue<'_>], beats: &mut Vec<Beat>) {
+    let Failure { trace, .. } = narrator.failure;
+    let faults = beats.iter().filter(|beat| !beat.faults.is_empty());
+    let Some(first_fault) =
+        faults.clone().map(|beat| beat.event).min().filter(|_| !narrator.failure.is_busy())
+    else {
+        return;
+    };
+    let named = narrator.failure.subjects_of_harm().filter_map(actor_of);
+    let clients = faults.flat_map(|beat| beat.actors.iter().copied()).chain(named);
+    let clients = Vec::from_iter(clients.filter(|actor| actor.is_client()).map(Subject::Actor));
+
+    let is_reaction = |clue: &&Clue<'_>| {
+        matches!(&clue.source, Source::Fact(fact) if fact.is_key_event)
+            && clue.event > first_fault
+            && clue.actor.is_node()
+            && matches!(trace.event(clue.event).map(|record| record.kind), Some(EventKind::Timer(_)))
+            && clue.subjects.iter().any(|subject| clients.contains(subject))
+    };
+    let is_told =
+        |clue: &Clue<'_>| beats.iter().any(|beat| beat.event == clue.event || beat.fact == Some(clue.kind));
+    let reaction = clues.iter().rfind(is_reaction).filter(|clue| !is_told(clue));
+    beats.extend(reaction.map(Clue::to_beat));
+}
+
+/// Gives a step to each node that the violation names and that no step involves yet.
+fn add_named_actors(narrator: &Narrator<'_>, clues: &[Clue<'_>], beats: &mut Vec<Beat>) {
+    let failure = narrator.failure;
+    for node in failure.subjects_of_harm().filter_map(actor_of).filter(|actor| actor.is_node()) {
+        let acts_in =
+            |beat: &Beat| failure.trace.event(beat.event).is_some_and(|record| record.actor == Some(node));
+        if beats.iter().any(|beat| acts_in(beat) || beat.actors.contains(&node)) {
+            continue;
+        }
+
+        let own = clues.iter().filter(|clue| clue.actor == node && narrator.topic.is_central(&clue.subjects));
+        beats.extend(own.min_by_key(|clue| Reverse(clue.score)).map(Clue::to_beat));
     }
 }
 
@@ -551,7 +598,8 @@ fn add_surges(narrator: &Narrator<'_>, remedy: &Remedy, clues: &mut Vec<Clue<'_>
         let is_it = |it: &Clue<'_>| {
             matches!(it.source, Source::Fact(_)) && (it.kind, it.actor.is_node()) == (name, is_node)
         };
-        let Some(first) = clues.iter().rfind(|it| is_it(it) && narrator.failure.time_of(it.event) > from)
+        let Some(first) =
+            clues.iter().rfind(|it| is_it(it) && narrator.failure.trace.time_of(it.event) > from)
         else {
             continue;
         };

@@ -240,10 +240,11 @@ impl Inquiry<'_> {
         let internal = failure.first_internal_violation(self.remedy).map(|it| it.violation.event);
         let last = (!failure.is_gradual()).then_some(harm.event);
         let ends = witnesses.iter().filter_map(|it| it.completed_by).chain(internal).chain(last);
-        let on_the_way = Vec::from_iter(ends.flat_map(|end| failure.triggers(end).take(MAX_HOPS)));
+        let on_the_way = Vec::from_iter(ends.flat_map(|end| failure.trace.triggers(end).take(MAX_HOPS)));
         // A stale read is about the write that it misses, more than about the one that it returns.
         let missed = find_missed_operation(witnesses).and_then(|it| it.completed_by);
-        let missed = Vec::from_iter(missed.into_iter().flat_map(|end| failure.triggers(end).take(MAX_HOPS)));
+        let missed =
+            Vec::from_iter(missed.into_iter().flat_map(|end| failure.trace.triggers(end).take(MAX_HOPS)));
         let mut firings =
             Vec::from_iter(evidence.firings.iter().filter(|it| it.event <= harm.event && self.is_buggy(it)));
         firings.order_by(|it| (it.event, Reverse(agreement(self.narrator, it))));
@@ -294,7 +295,8 @@ impl Inquiry<'_> {
             .filter(|_| failure.is_gradual());
         let is_early = |it: &Strike| {
             onset.is_some_and(|onset| {
-                it.firing.event >= onset && it.firing.at <= failure.time_of(onset) + super::faults::REACH
+                it.firing.event >= onset
+                    && it.firing.at <= failure.trace.time_of(onset) + super::faults::REACH
             })
         };
         candidates.iter_mut().for_each(|it| it.score += 3 * i32::from(is_early(it)));

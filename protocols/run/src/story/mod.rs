@@ -16,11 +16,14 @@
 //! | `faults`, `arrivals` | What did each fault do? |
 //! | `links`, `program` | Which facts of a lab, or changes in a program's state, connect the faults with the harm? |
 //! | `steps`, `conclusion`, `markdown` | How is it told? |
-//! | `scene` | How is it drawn? |
+//! | `scene`, `staging` | How is it drawn? |
 //! | `hints` | Which line of a learner's program is likely to be wrong? |
+//! | `outcome` | What did a fault do, whether or not it caused a failure? |
+//! | `allowed` | Which anomalies do the settings allow? |
 //!
 //! A lab's sentences are only ever output. Events are chosen by their [subjects](sim::trace::subject), their causal order and the reruns.
 
+pub mod allowed;
 pub mod anomaly;
 mod arrivals;
 mod conclusion;
@@ -36,10 +39,12 @@ mod investigation;
 mod links;
 mod markdown;
 mod mechanism;
+pub mod outcome;
 mod program;
 mod replay;
 mod reruns;
 mod scene;
+mod staging;
 mod steps;
 mod topic;
 
@@ -74,6 +79,9 @@ pub struct Story {
     pub at: Time,
     /// Whether the lab promised that this would not happen.
     pub promised: bool,
+    /// See [`Harm::qualifier`].
+    #[serde(skip)]
+    pub qualifier: &'static str,
     /// A sentence on the settings that matter, with their names in the real system.
     pub settings: Option<String>,
     /// The run that the steps describe, if the original has unnecessary faults that change its course.
@@ -250,6 +258,7 @@ impl Story {
             guarantee: harm.guarantee(),
             at: harm.at,
             promised: harm.promised.not_offered_reason().is_none(),
+            qualifier: harm.qualifier(),
             ..Self::default()
         }
     }

@@ -156,6 +156,19 @@ impl Reruns {
         }
     }
 
+    /// Reruns that look for no harm in particular, and only list the violations up to `until`.
+    pub fn listing_violations(meter: Arc<Meter>, until: Time, speedups: &'static [&'static str]) -> Self {
+        Self {
+            limit: meter.budget,
+            meter,
+            kind: HarmKind::Churn,
+            name: None,
+            is_failure: true,
+            until,
+            speedups,
+        }
+    }
+
     /// The same reruns, limited to this percentage of the budget that is left.
     pub fn share(&self, percent: u64) -> Self {
         let used = self.meter.used();

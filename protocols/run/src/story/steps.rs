@@ -6,7 +6,7 @@ use super::failure::Failure;
 use super::fix::Remedy;
 use super::harm::{Harm, opening_of, written_text};
 use super::mechanism::Misfire;
-use super::topic::{Topic, actor_of, subjects_of_event, subjects_of_operation};
+use super::topic::{Topic, actor_of, subjects_of_event, subjects_of_operation, written_steps};
 use super::{FileLine, Message, Step};
 use crate::explain::explanation::{TraceExplainer, describe_outcome};
 use crate::format::history::find_operation;
@@ -18,10 +18,10 @@ use sim::ids::{ActorId, EventId, MessageId};
 use sim::kit::{capitalized, join_as_prose_list};
 use sim::lab::roster::Roster;
 use sim::rules::RuleFiring;
-use sim::time::Time;
+use sim::time::{RunPosition, Time};
 use sim::trace::subject::Subject;
 use sim::trace::timeline_data::{ExecutedCommand, OperationOutcome, OperationRecord, Value};
-use sim::trace::{EventKind, FactRecord};
+use sim::trace::{EventKind, FactRecord, Trace};
 
 /// The maximum number of the proof's operations that get a step of their own.
 const MAX_WITNESSES: usize = 4;
@@ -99,6 +99,28 @@ impl Beat {
     pub fn of_rule(firing: &RuleFiring, purpose: Purpose) -> Self {
         Self::new(firing.event, purpose, format!("{} {}", firing.actor, firing.explanation))
     }
+
+    /// Words the beat as a step that ends at `moment`.
+    pub fn to_step(&self, trace: &Trace, roster: &Roster, moment: RunPosition) -> Step {
+        let own = trace.event(self.event).and_then(|record| record.actor);
+        let mut actors = Vec::new();
+        for actor in own.iter().chain(&self.actors).filter(|actor| trace.timeline.lane(**actor).is_some()) {
+            actors.extend((!actors.contains(actor)).then_some(*actor));
+        }
+
+        Step {
+            at: trace.time_of(self.event),
+            moment,
+            event: self.event,
+            text: polish(roster, &self.clause),
+            actors,
+            values: Vec::new(),
+            faults: self.faults.clone(),
+            code: self.code.clone(),
+            listing: Vec::new(),
+            line_step: self.line_step,
+        }
+    }
 }
 
 /// A command that makes a request, with its record in the trace and the operation that it started.
@@ -121,26 +143,56 @@ fn last_event(operation: &OperationRecord) -> EventId {
     operation.completed_by.unwrap_or(operation.invoked_by)
 }
 
-/// Says what a committed transaction read and wrote, in the terms of the checker's proof.
-fn describe_transaction(operation: &OperationRecord) -> Option<String> {
-    let (mut reads, mut writes) = (Vec::new(), Vec::new());
+/// The message in which a client sent `operation` to the node that answered it.
+pub(super) fn request_of(trace: &Trace, operation: &OperationRecord) -> Option<MessageId> {
+    let sent = trace.sent_between(operation.invoked, Time::MAX);
+    let mut sent = sent.take_while(|(_, arrow)| arrow.sent_by <= last_event(operation));
+    let answered = |to| operation.answered_by.is_none_or(|node| node == to);
+    sent.find(|(_, arrow)| arrow.from == operation.client && answered(arrow.to)).map(|(id, _)| id)
+}
+
+/// Says what a committed transaction read and wrote, in the terms of the checker's proof. A built-in lab's history has stand-ins
+/// for its values, so there a version is named after the transaction that wrote it.
+fn describe_transaction(failure: &Failure, operation: &OperationRecord) -> Option<String> {
+    let has_real_values = failure.runs_program();
+    let name_write = |key: &Value, value: &Value| {
+        let writes_it = |other: &&OperationRecord| {
+            written_steps(other)
+                .iter()
+                .any(|[_, written_key, written]| (*written_key, *written) == (key, value))
+        };
+        match failure.trace.timeline.operations.iter().filter(|_| !has_real_values).find(writes_it) {
+            Some(writer) => format!("{}'s “{}”", writer.client, writer.label),
+            None => format!("the write “{value}”"),
+        }
+    };
+
+    let mut reads = Vec::new();
+    let mut writes = Vec::new();
     for step in operation.output.iter().filter(|_| operation.function == "txn") {
         let Value::List(parts) = step else { continue };
         match &parts[..] {
-            [verb, key, value] if *verb != "r".into() => writes.push(format!("“{value}” to “{key}”")),
+            [verb, key, value] if *verb != "r".into() => writes.push(match has_real_values {
+                true => format!("“{value}” to “{key}”"),
+                false => format!("“{key}”"),
+            }),
             [_, key, Value::List(items)] => reads.push(match items.last() {
-                Some(last) => format!("“{key}” as of the write “{last}”"),
+                Some(last) => format!("“{key}” as of {}", name_write(key, last)),
                 None => format!("the initial version of “{key}”"),
             }),
             [_, key, value] => reads.push(format!("“{key}” as {value}")),
             _ => {}
         }
     }
+
     let parts = [("read", reads), ("wrote", writes)].into_iter().filter(|(_, list)| !list.is_empty());
     let parts = Vec::from_iter(parts.map(|(verb, list)| format!("{verb} {}", join_as_prose_list(list))));
-    let OperationRecord { client, invoked, .. } = operation;
-    (!parts.is_empty())
-        .then(|| format!("{client} commits a transaction, begun at {invoked}, that {}", parts.join(", and ")))
+    let OperationRecord { client, invoked, label, .. } = operation;
+    let what = match has_real_values {
+        true => format!("a transaction, begun at {invoked}, that"),
+        false => format!("“{label}”, begun at {invoked}, which"),
+    };
+    (!parts.is_empty()).then(|| format!("{client} commits {what} {}", parts.join(", and ")))
 }
 
 /// Turns a clause into a sentence that names each actor's kind and has no more than three decimals in a number.
@@ -211,7 +263,7 @@ impl<'a> Narrator<'a> {
 
     /// The event in which the response to `operation` was decided, which may be before a disk sync held it back.
     pub fn response_event(&self, operation: &OperationRecord) -> Option<EventId> {
-        let sent = self.failure.delivered(operation.completed_by?)?.1.sent_by;
+        let sent = self.failure.trace.delivered(operation.completed_by?)?.1.sent_by;
         Some(self.deciding_event(sent))
     }
 
@@ -233,7 +285,7 @@ impl<'a> Narrator<'a> {
             .facts
             .iter_for_event(event)
             .find(|fact| fact.is_key_event && fact.actor == operation.client);
-        let clause = describe_transaction(operation).or(own.map(|it| it.sentence.to_string()));
+        let clause = describe_transaction(self.failure, operation).or(own.map(|it| it.sentence.to_string()));
         let mut clause = clause.unwrap_or_else(|| describe_outcome(operation));
         clause.extend(self.failure.outlives_its_sender(event).then_some(" (sent before the crash)"));
         Beat { actors: Vec::from_iter(operation.answered_by), ..Beat::new(event, Purpose::Request, clause) }
@@ -342,7 +394,7 @@ impl<'a> Narrator<'a> {
         } else if beats.iter().all(|beat| beat.event != harm.event) && !self.failure.runs_program() {
             // An invariant with a time limit is also noticed at an event that is about something else.
             let is_late =
-                beats.iter().all(|it| self.failure.time_of(it.event) + super::faults::REACH < harm.at);
+                beats.iter().all(|it| self.failure.trace.time_of(it.event) + super::faults::REACH < harm.at);
             let is_unrelated =
                 self.failure.is_busy() && is_late && !self.topic.is_central(&self.subjects_of(harm.event));
             beats.extend(self.detection_beat().filter(|_| !is_unrelated));
@@ -379,6 +431,17 @@ impl<'a> Narrator<'a> {
         ))
     }
 
+    /// If the step that violates an invariant reads like an earlier, harmless one, replaces it by what the invariant found.
+    fn distinguish_violation(&self, beats: &mut [Beat]) {
+        let harm = &self.failure.harm;
+        let is_violation = |beat: &Beat| beat.event == harm.event && beat.purpose == Purpose::Evidence;
+        let Some(index) = beats.iter().position(is_violation) else { return };
+
+        if beats[..index].iter().any(|earlier| earlier.clause == beats[index].clause) {
+            opening_of(&harm.evidence).clone_into(&mut beats[index].clause);
+        }
+    }
+
     /// Puts the beats in order, and words each as a step.
     pub fn steps(&self, beats: &mut Vec<Beat>) -> Vec<Step> {
         beats.order_by(|beat| (beat.event, beat.purpose));
@@ -388,15 +451,10 @@ impl<'a> Narrator<'a> {
                 && next.faults.is_empty()
                 && next.purpose != Purpose::Request
         });
+        self.distinguish_violation(beats);
+
         let program = self.failure.run.parameters.code().map_or("", |code| code.text());
         let step = |beat: &Beat| {
-            let own = self.failure.trace.event(beat.event).and_then(|record| record.actor);
-            let mut actors = Vec::new();
-            for actor in
-                own.iter().chain(&beat.actors).filter(|it| self.failure.trace.timeline.lane(**it).is_some())
-            {
-                actors.extend((!actors.contains(actor)).then_some(*actor));
-            }
             let subjects = self.subjects_of(beat.event);
             let is_in_event = |it: &&OperationRecord| {
                 last_event(it) == beat.event
@@ -407,48 +465,30 @@ impl<'a> Narrator<'a> {
             let mut values = Vec::from_iter(values.filter(|value| value.contains(char::is_alphabetic)));
             values.order_with(Ord::cmp);
             values.dedup();
+
+            let moment = self.failure.position_after_events(beat.event.0 + 1);
+            let listing = beat.code.iter().map(|(line, text)| (FileLine::of(program, *line), text.clone()));
             Step {
-                at: self.failure.time_of(beat.event),
-                moment: self.failure.position_after_events(beat.event.0 + 1),
-                event: beat.event,
-                text: polish(&self.roster, &beat.clause),
-                actors,
                 values,
-                faults: beat.faults.clone(),
-                code: beat.code.clone(),
-                listing: beat
-                    .code
-                    .iter()
-                    .map(|(line, text)| (FileLine::of(program, *line), text.clone()))
-                    .collect(),
-                line_step: beat.line_step,
+                listing: listing.collect(),
+                ..beat.to_step(&self.failure.trace, &self.roster, moment)
             }
         };
         beats.iter().map(step).collect()
-    }
-
-    /// The message in which a client sent `operation` to the node that answered it.
-    pub fn request_of(&self, operation: &OperationRecord) -> Option<MessageId> {
-        let mut sent = self
-            .failure
-            .sent_between(operation.invoked, Time::MAX)
-            .take_while(|(_, it)| it.sent_by <= last_event(operation));
-        let answered = |to| operation.answered_by.is_none_or(|node| node == to);
-        sent.find(|(_, it)| it.from == operation.client && answered(it.to)).map(|(id, _)| id)
     }
 
     /// The messages that the beats depend on: those that they mention or that triggered them, and the witnesses' requests.
     pub fn messages_of(&self, beats: &[Beat]) -> Vec<Message> {
         let trace = &self.failure.trace;
         let mut ids: Vec<MessageId> = beats.iter().flat_map(|beat| beat.messages.iter().copied()).collect();
-        ids.extend(beats.iter().filter_map(|beat| Some(self.failure.delivered(beat.event)?.0)));
-        ids.extend(self.witnesses.iter().filter_map(|operation| self.request_of(operation)));
+        ids.extend(beats.iter().filter_map(|beat| Some(self.failure.trace.delivered(beat.event)?.0)));
+        ids.extend(self.witnesses.iter().filter_map(|operation| request_of(&self.failure.trace, operation)));
         ids.order_with(Ord::cmp);
         ids.dedup();
         let explainer = TraceExplainer::new(trace);
         let message = |id: MessageId| {
             let arrow = trace.timeline.arrow(id)?;
-            let witness = self.witnesses.iter().find(|it| self.request_of(it) == Some(id));
+            let witness = self.witnesses.iter().find(|it| request_of(&self.failure.trace, it) == Some(id));
             let answered = self.witnesses.iter().find(|it| it.completed_by == Some(arrow.end_event));
             let label = witness.map(|it| it.label.to_string()).or(answered.map(|it| it.result_label()));
             Some(Message {

@@ -67,7 +67,8 @@ pub(super) fn subjects_of_facts(trace: &Trace, event: EventId) -> impl Iterator<
 
 /// The subjects of `event`: those of its facts, of the message that it delivers, and of those that it sends.
 pub(super) fn subjects_of_event(failure: &Failure, evidence: &Evidence, event: EventId) -> Vec<Subject> {
-    let messages = failure.delivered(event).into_iter().chain(failure.sent_in(event)).map(|(id, _)| id);
+    let messages =
+        failure.trace.delivered(event).into_iter().chain(failure.trace.sent_in(event)).map(|(id, _)| id);
     let of_message =
         |id: MessageId| evidence.message(id).into_iter().flat_map(|it| it.subjects.iter().cloned());
     let of_rules = evidence.rules_in(event).iter().flat_map(|it| it.subjects.iter().cloned());
@@ -99,7 +100,7 @@ impl Topic {
         let responses = operations
             .iter()
             .filter(|it| harm.witnesses.contains(&it.id))
-            .filter_map(|it| failure.delivered(it.completed_by?));
+            .filter_map(|it| failure.trace.delivered(it.completed_by?));
         let names = responses.flat_map(|(_, arrow)| subjects_of_facts(trace, arrow.sent_by));
         let names = Vec::from_iter(
             names.filter(|it| matches!(it, Subject::Text(_)) && topic.rarity(it) == MAX_RARITY),

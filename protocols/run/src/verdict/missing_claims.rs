@@ -55,9 +55,7 @@ impl MissingClaim {
         if let Some(failure) = relations.iter().find_map(Relation::describe_failure) {
             return format!("Not guaranteed unless {failure}.");
         }
-        let Some(mut changes) = self.fewest_changes() else {
-            return "Guaranteed only with other settings.".to_owned();
-        };
+        let Some(mut changes) = self.fewest_changes() else { return self.explain_without_remedy() };
         changes.sort_by_key(|(index, _)| *index);
 
         let current =
@@ -68,6 +66,22 @@ impl MissingClaim {
             format!("Not guaranteed with {current}.")
         } else {
             format!("Not guaranteed with {current} (use {}).", self.format_settings(&changes))
+        }
+    }
+
+    fn explain_without_remedy(&self) -> String {
+        if self.lab.code(&self.parameters).is_some() {
+            return "Neither this task nor the program asks for it.".to_owned();
+        }
+
+        let potholes = self.parameters.specs().iter().enumerate().filter(|(_, spec)| spec.pothole);
+        let mut changes = potholes.map(|(index, _)| [(index, ParameterValue::Switch(true))]);
+        match changes.find(|change| self.is_claimed_after(change)) {
+            Some(change) => format!(
+                "Guaranteed only with the pothole {}, which breaks another guarantee.",
+                self.format_settings(&change)
+            ),
+            None => "Not guaranteed, and no change of one or two settings would guarantee it.".to_owned(),
         }
     }
 

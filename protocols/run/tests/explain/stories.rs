@@ -249,7 +249,7 @@ fn every_built_in_pothole_says_how_it_does_harm() {
 #[test]
 fn a_card_with_tell_and_blame_lines_still_loads() {
     let card = catalog::lab("raft").unwrap().card();
-    let entry = card.lines().find(|line| line.starts_with("- vote_not_persisted:")).unwrap();
+    let entry = card.lines().find(|line| line.starts_with("- vote_not_persisted")).unwrap();
     let old = card.replace(
         entry,
         &format!("{entry}\n  - Tell last after: wins the election\n  - Blame: does not persist"),

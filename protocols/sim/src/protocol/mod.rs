@@ -32,7 +32,7 @@ use crate::protocol::context::Context;
 use crate::time::{Span, Time};
 use crate::trace::Trace;
 use crate::trace::timeline_data::OperationRecord;
-use crate::view::{ActorView, StatePanel};
+use crate::view::{ActorView, StatePanel, UnavailablePart};
 use crate::whiteboard::{TraceSoFar, Whiteboard};
 use serde::Serialize;
 use std::fmt::Debug;
@@ -565,6 +565,11 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// Builds the state panels shown below the cluster diagram, such as the one with Raft's logs. The first is shown by default.
     fn strips(_cluster: &Cluster<'_, Self>) -> Vec<StatePanel> {
         Vec::new()
+    }
+
+    /// The part of the data that only the `stopped` nodes could serve, for the verdict. They are down or paused.
+    fn unavailable_part(_cluster: &Cluster<'_, Self>, _stopped: &[ActorId]) -> Option<UnavailablePart> {
+        None
     }
 
     /// The lab's architecture, for display: each actor's kind (such as broker or consumer), the groups of actors, and which

@@ -28,6 +28,11 @@ pub(super) fn build_view<P: Protocol>(world: &World<P>) -> ClusterView {
     let mut actors: Vec<ActorView> =
         kernel.actor_indices().map(|slot| build_actor_view(world, slot)).collect();
     mark_stale_leaders(&mut actors, kernel.sites.groups());
+
+    let cluster = world.cluster();
+    let stopped =
+        actors.iter().filter(|actor| matches!(actor.status, ActorStatus::Down | ActorStatus::Paused));
+    let stopped = Vec::from_iter(stopped.map(|actor| actor.id));
     ClusterView {
         moment: kernel.run_position(),
         events: kernel.event_count(),
@@ -40,8 +45,9 @@ pub(super) fn build_view<P: Protocol>(world: &World<P>) -> ClusterView {
             &world.parameters,
             crate::protocol::display_names_under::<P>(&world.parameters),
         ),
-        state_panels: P::strips(&world.cluster()),
+        state_panels: P::strips(&cluster),
         links: links_to_draw(kernel),
+        unavailable: if stopped.is_empty() { None } else { P::unavailable_part(&cluster, &stopped) },
     }
 }
 

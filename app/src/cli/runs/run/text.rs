@@ -13,6 +13,7 @@ use sim::kit::{join_as_prose_list, plural_form, pluralize};
 use sim::names::{DisplayNames, NameKind};
 use sim::{Lab, Span, Time};
 
+use crate::cli::runs::outcome::FaultReport;
 use crate::cli::wording::{self};
 use text::shorten;
 
@@ -119,10 +120,14 @@ pub(super) fn format_report(
     let operations = &report.operations;
     let lab_error = execution.lab_error().filter(|_| !report.has_violation());
     let story = story.filter(|_| lab_error.is_none());
-    let verdict = match lab_error {
+    let mut verdict = match lab_error {
         Some(error) => format!("Undecided: {}.", error.description),
         None => format_verdict(lab, report, &outcomes, story),
     };
+    let faults = FaultReport::new(run, execution);
+    if story.is_none() && faults.as_ref().is_some_and(FaultReport::has_disruption) {
+        verdict += " However, the faults held up some requests, or made them fail.";
+    }
     let mut lines = match story {
         Some(story) => {
             let offer = Vec::from_iter(crate::cli::runs::story::offer_of_hints(run, Some(story)));
@@ -130,6 +135,11 @@ pub(super) fn format_report(
         }
         None => vec![verdict],
     };
+    if let Some(faults) = faults {
+        lines.extend(story.is_none().then(String::new));
+        lines.extend(faults.format(story.is_some_and(|story| story.guarantee.is_some())));
+        lines.push(String::new());
+    }
     lines.extend([
         format!(
             "{}, seed {}: {} in {}, trace hash {}",
@@ -234,7 +244,8 @@ fn format_verdict(
         story.filter(|story| story.guarantee.is_some()).map(|it| format!(" at {}: {}", it.at, it.anomaly));
     if report.has_violation() {
         let is_inside = outcomes.iter().any(|it| it.is_failure() && it.applies_under_injected_faults);
-        let qualifier = if is_inside { "" } else { " (outside the fault model)" };
+        let own = story.map(|story| story.qualifier).filter(|qualifier| !qualifier.is_empty());
+        let qualifier = if is_inside { "" } else { own.unwrap_or(" (outside the fault model)") };
         return format!("Violation{}{qualifier}", anomaly.unwrap_or_default());
     }
     if report.stopped.is_some() {

@@ -184,7 +184,7 @@ fn show_first_difference(
     };
     for (title, event) in comparison.run_titles().into_iter().zip([&difference.here, &difference.there]) {
         let event = match comparison.difference_from_original() {
-            ComparisonVariation::Setting(_) => {
+            ComparisonVariation::Setting(_) | ComparisonVariation::LateSetting(_, _) => {
                 comparison.compared_run_playback().actor_roles().label_ids_with_actor_kinds(event)
             }
             ComparisonVariation::Lab(_) => event.clone(),

@@ -404,6 +404,9 @@ pub fn show_operation_details(ui: &mut Ui, state: &State, id: OperationId, actio
         }
     };
     ui.label(theme::secondary_text(ui, prefix_actor_ids_with_roles(state, &explanation)));
+    if let Some(fate) = run::on_demand::call(|| state.describe_fate_of(operation)) {
+        ui.label(theme::body_text(fate));
+    }
     ui.add_space(spacing::STANDARD_GAP);
     Frame::new().show(ui, |ui| {
         widgets::key_value_row(ui, "outcome", outcome_text(operation.outcome));

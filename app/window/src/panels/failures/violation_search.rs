@@ -21,7 +21,7 @@ use state::failures::search::{ViolationSearch, available_search_goals, with_prog
 use state::pages::pothole_demos::{self, InjectedBugDemo};
 
 use super::guarantees::{clause_to_sentence, describe_broken_guarantees};
-use super::tested_program;
+use super::{allowed, tested_program};
 use crate::panels::workbench::settings;
 
 /// Shows the "Break something" panel. It offers ready-made demonstrations of the lab's planted bugs and a form that starts a
@@ -33,6 +33,12 @@ pub fn show_violation_search_panel(ui: &mut Ui, state: &State, actions: &mut Vec
     // A failed test has a heading of its own, and its story needs the room.
     if !is_challenge || search.is_none_or(|search| search.smallest_failing_run().is_none()) {
         widgets::heading(ui, 2, theme::title_text(title));
+    }
+    // A violation of an offered guarantee matters more, and needs the room.
+    let unbroken =
+        search.filter(|search| search.smallest_failing_run().is_none() && !is_outdated(state, search));
+    if let Some(allowed) = unbroken.and_then(ViolationSearch::allowed) {
+        run::on_demand::call(|| allowed::show_anomalies(ui, allowed, actions));
     }
     match search {
         Some(search) if search.is_running() && search.smallest_failing_run().is_none() => {
@@ -213,7 +219,7 @@ fn show_pothole_suggestions(
     {
         return;
     }
-    widgets::heading(ui, 3, theme::heading_text("A violation is unlikely with these settings"));
+    widgets::heading(ui, 3, theme::heading_text("A violation of an offered guarantee is unlikely"));
     ui.label(theme::secondary_text(ui, "Turn on one of these planted bugs to find a violation quickly:"));
     for pothole in known {
         if widgets::checkbox_row(ui, false, pothole.title)
@@ -521,6 +527,9 @@ fn show_no_violation_found(ui: &mut Ui, state: &State, search: &ViolationSearch,
         (false, _) => (
             Verdict::Undecided,
             match search.goal() {
+                SearchGoal::AnyViolation if search.allowed().is_some_and(|it| !it.anomalies.is_empty()) => {
+                    "The guarantees that remain held"
+                }
                 SearchGoal::AnyViolation => "No violation found",
                 _ => "No violation of that guarantee found",
             },
@@ -532,6 +541,9 @@ fn show_no_violation_found(ui: &mut Ui, state: &State, search: &ViolationSearch,
     };
     widgets::verdict_heading(ui, verdict, heading);
     ui.label(theme::body_text(text));
+    if let Some(allowed) = search.allowed() {
+        run::on_demand::call(|| allowed::show_gaps(ui, allowed, search.base_run()));
+    }
     show_version(ui, state, search);
     if !search.is_test() {
         ui.label(theme::secondary_text(ui, describe_settings(search.base_run())));

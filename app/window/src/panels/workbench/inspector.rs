@@ -93,6 +93,12 @@ impl Inspector {
     /// actor, the chain explains how the actor reached its current role or status.
     fn show_causal_chain(&mut self, ui: &mut Ui, state: &State, actions: &mut Vec<Action>) {
         let Some((question, event)) = why_question_for_selection(state) else { return };
+        // The causes of a wrong result are seldom on the path of its request, so the failure's story answers instead.
+        if is_evidence_selected(state) && state.story().is_some_and(|story| !story.story().steps.is_empty()) {
+            widgets::full_width_separator(ui);
+            ui.label(theme::heading_text(question));
+            return verdict::show_story_without_heading(ui, state, "", actions);
+        }
         // For an actor rather than an event, the answer refers to the current time.
         let actor = match &state.selection {
             Selection::Actor(actor) if state.why.is_none() => state.playback.view().actor(*actor),
@@ -183,6 +189,14 @@ fn show_causally_related_event_counts(ui: &mut Ui, state: &State) {
         count(beside)
     );
     ui.label(theme::secondary_text(ui, told));
+}
+
+/// Whether the selection is one of the operations that show the run's violation.
+fn is_evidence_selected(state: &State) -> bool {
+    let Selection::Operation(id) = &state.selection else { return false };
+    let Some(harm) = state.playback.harm().filter(|_| state.why.is_none()) else { return false };
+    harm.witnesses.contains(id)
+        || state.playback.counterexample().is_some_and(|proof| proof.operations.contains(id))
 }
 
 /// Returns the question that the inspector answers for the selection, such as "Why is n1 down?", and the event whose causes

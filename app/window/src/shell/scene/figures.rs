@@ -5,10 +5,11 @@
 use actions::Action;
 use actions::within::Within;
 use drawing::diagram::DiagramView;
+use drawing::requests::lineup::LineupView;
 use drawing::theme::spacing;
 use drawing::whiteboard::PanelView;
 use drawing::widgets;
-use eframe::egui::{Rect, Ui, Vec2, vec2};
+use eframe::egui::{Rect, ScrollArea, Ui, Vec2, vec2};
 use lessons::StepPhase;
 use run::Playback;
 use run::pictures::diagram::MessageDiagram;
@@ -55,6 +56,7 @@ pub(in crate::shell) struct SceneViews {
     pub cluster: ClusterFigure,
     pub lists: ListsFigure,
     board: BoardFigure,
+    lineups: [LineupView; 2],
     /// The area of the figures in this frame.
     pub rect: Option<Rect>,
     /// The height to which the learner has dragged the text on a phone.
@@ -296,6 +298,7 @@ impl SceneViews {
             FigureContent::Panel(_) => self.panels[index].title().to_owned(),
             FigureContent::Moves(_) => "You are the network".to_owned(),
             FigureContent::Orders { .. } => "Every order".to_owned(),
+            FigureContent::Systems(_) => "One fault, many systems".to_owned(),
             FigureContent::Code(name) => code_figure::default_title(state, name),
         })
     }
@@ -315,7 +318,7 @@ fn shows_mark(playback: &Playback, scene: &Scene, figure: &Figure, mark: &Mark) 
             mark.target.actors.iter().any(|actor| spec.shows_actor(*actor))
                 || playback.view().in_flight.iter().any(is_waiting)
         }
-        FigureContent::Code(_) | FigureContent::Orders { .. } => false,
+        FigureContent::Code(_) | FigureContent::Orders { .. } | FigureContent::Systems(_) => false,
     }
 }
 
@@ -450,7 +453,12 @@ impl App {
             let is_board = matches!(figure.content, FigureContent::Moves(_));
             let is_playable = !views.board.is_finished && !drawing::raster::is_export(ui.ctx());
             let invites_move = is_board && is_roomy(stage) && is_playable;
-            let caption = figure.caption.as_deref().or(invites_move.then_some(BOARD_CAPTION));
+            let fault = if let FigureContent::Systems(spec) = &figure.content {
+                Some(spec.fault.describe())
+            } else {
+                None
+            };
+            let caption = figure.caption.as_deref().or(fault).or(invites_move.then_some(BOARD_CAPTION));
             // The switch names the board, which needs all the height that it can get.
             if !(is_board && extras.has_switch && figure.title.is_none()) {
                 header::title_ui(ui, state, &title, caption, has_chips, actions);
@@ -483,6 +491,11 @@ impl App {
             }
             FigureContent::Orders { is_editable } => {
                 panel_states.orders.show_figure(ui, state, *is_editable, actions)
+            }
+            FigureContent::Systems(spec) => {
+                let rows = spec.systems.iter().map(|system| (system, state.lineups.row(system, spec.fault)));
+                ScrollArea::vertical()
+                    .show(ui, |ui| views.lineups[index].show(ui, spec.fault, rows, false, actions));
             }
             FigureContent::Code(name) => code_figure::show(ui, state, name),
             FigureContent::Moves(_) => views.board.show(ui, state, &scene.marks, actions),

@@ -87,6 +87,7 @@ fn switch_labels(scene: &Scene) -> [&'static str; 2] {
         FigureContent::Code(_) => "Code",
         FigureContent::Moves(_) => "Moves",
         FigureContent::Orders { .. } => "Check",
+        FigureContent::Systems(_) => "Systems",
     });
     if labels[0] == labels[1] { ["Figure 1", "Figure 2"] } else { labels }
 }

@@ -106,6 +106,13 @@ impl Protocol for ShardingLab {
             .then_some("whether shards are key ranges or hashes")
     }
 
+    fn unavailable_part(
+        cluster: &sim::protocol::Cluster<'_, Self>,
+        stopped: &[ActorId],
+    ) -> Option<sim::view::UnavailablePart> {
+        view::unavailable_shards(cluster, stopped)
+    }
+
     fn start(durable: &DurableShards, _: RecoveryInfo, context: &mut Context<'_>) -> Actor {
         let me = context.me();
         if me.is_client() {

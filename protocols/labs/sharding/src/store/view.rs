@@ -11,7 +11,7 @@ use crate::placement::hash::splitmix;
 use crate::placement::{PlacementScheme, assign_shards};
 use sim::kit::inspector::*;
 use sim::view::Emphasis::{Divergent, Faint, InTransition, Leader, Plain};
-use sim::view::{Bar, BarChart, HashRingKey, HashRingToken, HashRingView};
+use sim::view::{Bar, BarChart, HashRingKey, HashRingToken, HashRingView, UnavailablePart};
 use std::sync::Arc;
 
 pub(super) fn describe_actor(_: ActorId, state: Option<&Actor>, disk: &DurableShards, view: &mut ActorView) {
@@ -81,6 +81,21 @@ pub(super) fn authoritative_map(cluster: &Cluster<'_, ShardingLab>) -> ShardMap 
         Some(Actor::Keeper(keeper)) => keeper.shard_map().clone(),
         _ => on_disk().unwrap_or_else(|| cluster.settings.initial_shard_map()),
     }
+}
+
+/// The shards that the map places on `stopped` servers. A shard that is moving may already be served by its next owner.
+pub(super) fn unavailable_shards(
+    cluster: &Cluster<'_, ShardingLab>,
+    stopped: &[ActorId],
+) -> Option<UnavailablePart> {
+    let shards = authoritative_map(cluster).shards;
+    let is_stranded = |shard: &&Shard| match shard.task {
+        Reconfiguration::Moving { to, .. } => stopped.contains(&shard.owner) && stopped.contains(&to),
+        _ => stopped.contains(&shard.owner),
+    };
+
+    let count = shards.iter().filter(is_stranded).count();
+    (count > 0).then_some(UnavailablePart { count, total: shards.len(), noun: "shards" })
 }
 
 /// The moved tokens that go with [`authoritative_map`].

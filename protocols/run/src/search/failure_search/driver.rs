@@ -128,7 +128,7 @@ const EXTERNAL_PROGRAM_SLOWDOWN_FACTOR: u64 = 300;
 const EXTRA_RUNS_AFTER_FAILURE: u64 = 40;
 
 /// Roughly how many times longer an event of `run` takes to simulate than one of a built-in protocol.
-fn slowdown(run: &Run) -> u64 {
+pub(crate) fn slowdown(run: &Run) -> u64 {
     match run.lab().code(&run.parameters) {
         _ if run.has_external_program() => EXTERNAL_PROGRAM_SLOWDOWN_FACTOR,
         Some(_) => USER_PROGRAM_SLOWDOWN_FACTOR,

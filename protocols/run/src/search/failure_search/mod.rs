@@ -43,6 +43,7 @@ mod small_cases;
 mod trigger;
 mod workers;
 
+pub(crate) use driver::slowdown;
 pub use driver::{FailureSearch, SearchProgress};
 pub(crate) use edits::expand_random_faults_to_commands;
 pub use job::{SearchJob, SearchJobResult};
@@ -82,6 +83,8 @@ pub enum SearchGoal {
     Guarantee(&'static str),
     /// The invariant at this index in the lab's list.
     Invariant(usize),
+    /// The guarantee with this ID, whether or not the settings offer it.
+    Anomaly(&'static str),
 }
 
 /// A name that is neither a guarantee the lab claims nor one of its invariants.
@@ -138,7 +141,7 @@ impl SearchGoal {
     pub fn guarantee_id(self, lab: &'static dyn Lab) -> &'static str {
         match self {
             SearchGoal::AnyViolation => "any guarantee",
-            SearchGoal::Guarantee(name) => name,
+            SearchGoal::Guarantee(name) | SearchGoal::Anomaly(name) => name,
             SearchGoal::Invariant(at) => lab.invariants().get(at).map_or("", |invariant| invariant.name),
         }
     }
@@ -195,7 +198,7 @@ impl CandidateRunGenerator {
         Self::with_variation(base_run, goal, Variation::none())
     }
 
-    fn with_variation(base_run: &Run, goal: SearchGoal, variation: Variation) -> Self {
+    pub(crate) fn with_variation(base_run: &Run, goal: SearchGoal, variation: Variation) -> Self {
         let mut base_run = base_run.clone();
         base_run.commands = crate::run::enabled_commands(&base_run.commands);
         let scripts = base_run.lab().fault_scripts(&base_run.parameters).into();
@@ -347,7 +350,7 @@ impl ExecutionUntilViolation {
     fn undecided_guarantee(&self) -> Option<GuaranteeStatus> {
         let is_wanted = |status: &GuaranteeStatus| match self.property_to_violate {
             SearchGoal::AnyViolation => true,
-            SearchGoal::Guarantee(name) => status.guarantee == name,
+            SearchGoal::Guarantee(name) | SearchGoal::Anomaly(name) => status.guarantee == name,
             SearchGoal::Invariant(_) => false,
         };
         let mut statuses = self.execution.guarantee_statuses().into_iter().filter(is_wanted);
@@ -367,7 +370,10 @@ impl ExecutionUntilViolation {
     /// Returns the run and its violation, if any. For a violated guarantee, the checkers first run to completion, so that the
     /// violation has its full description.
     pub fn into_run_and_violation(mut self) -> (Run, Option<FoundViolation>) {
-        if let Some(FoundViolation { goal: goal @ SearchGoal::Guarantee(_), .. }) = self.violation {
+        if let Some(FoundViolation {
+            goal: goal @ (SearchGoal::Guarantee(_) | SearchGoal::Anomaly(_)), ..
+        }) = self.violation
+        {
             run_checkers_to_completion(&mut self.execution, DEFAULT_CHECKER_STEP_BUDGET);
             self.violation = first_guarantee_violation(&self.execution, goal);
         }
@@ -376,12 +382,12 @@ impl ExecutionUntilViolation {
 }
 
 /// A random stream for one `purpose` of the search.
-fn rng_for(seed: u64, purpose: &str, number: u64) -> KeyedRng {
+pub(crate) fn rng_for(seed: u64, purpose: &str, number: u64) -> KeyedRng {
     KeyedRng::new(seed, RandomPurpose::RandomFaultInjection, sim::trace::digest::hash_of(purpose), number, 0)
 }
 
 /// Random choices.
-trait Draw {
+pub(crate) trait Draw {
     fn one_in(&mut self, count: u64) -> bool;
     /// A number in `min..=max`, of which each binary order of magnitude is equally likely. `min` must be positive.
     fn log_uniform(&mut self, min: u64, max: u64) -> u64;
@@ -437,7 +443,7 @@ fn first_invariant_violation(
     let wanted = |at: &usize| match goal {
         SearchGoal::AnyViolation => true,
         SearchGoal::Invariant(wanted) => wanted == *at,
-        SearchGoal::Guarantee(_) => false,
+        SearchGoal::Guarantee(_) | SearchGoal::Anomaly(_) => false,
     };
     let broken = |at: usize| Some((at, execution.invariant_statuses().get(at)?.broken.clone()?));
     let counts = |at: usize, event: EventId| {
@@ -462,15 +468,17 @@ fn first_invariant_violation(
 fn first_guarantee_violation(execution: &RunExecution, goal: SearchGoal) -> Option<FoundViolation> {
     let wanted = |name: &str| match goal {
         SearchGoal::AnyViolation => true,
-        SearchGoal::Guarantee(wanted) => wanted == name,
+        SearchGoal::Guarantee(wanted) | SearchGoal::Anomaly(wanted) => wanted == name,
         SearchGoal::Invariant(_) => false,
     };
     let mut promises = execution.guarantee_statuses();
-    promises.retain(|promise| promise.counts_toward_run_failure() && wanted(promise.guarantee));
+    let is_anomaly = matches!(goal, SearchGoal::Anomaly(_));
+    promises
+        .retain(|promise| (is_anomaly || promise.counts_toward_run_failure()) && wanted(promise.guarantee));
     let broken = promises.into_iter();
     let broken = broken.filter_map(|promise| Some((promise.guarantee, promise.broken?)));
     let (guarantee, breach) = broken.min_by_key(|(_, breach)| breach.event)?;
     let blame = attribute_violation(execution.run(), execution.trace(), guarantee, breach.event);
-    let goal = SearchGoal::Guarantee(guarantee);
+    let goal = if is_anomaly { goal } else { SearchGoal::Guarantee(guarantee) };
     Some(FoundViolation { goal, at: breach.at, event: breach.event, sentence: breach.sentence, blame })
 }

@@ -52,6 +52,8 @@ pub struct Shrinker {
     stage: ShrinkStage,
     /// Whether to try other seeds too, which takes many runs.
     tries_other_seeds: bool,
+    /// Whether the run's settings must stay as they are.
+    keeps_settings: bool,
     /// Whether the current pass through the shrink stages has made the run smaller, in which case another pass follows.
     has_shrunk_this_round: bool,
     shrink_round_count: u32,
@@ -149,6 +151,7 @@ impl Shrinker {
             smallest_run_event_count: u64::MAX,
             stage: ShrinkStage::ExpandRandomFaultsToCommands,
             tries_other_seeds: true,
+            keeps_settings: false,
             has_shrunk_this_round: false,
             shrink_round_count: 0,
             current_attempt: None,
@@ -160,6 +163,11 @@ impl Shrinker {
     /// Like [`Shrinker::new`], but never tries other seeds. This is faster, but the result is often larger.
     pub fn without_reseeding(run: &Run, violation: FoundViolation) -> Self {
         Self { skips_prelude: false, ..Self::first_pass(run, violation) }
+    }
+
+    /// Like [`Shrinker::without_reseeding`], but the result also has the same settings, apart from its load.
+    pub(crate) fn keeping_settings(run: &Run, violation: FoundViolation) -> Self {
+        Self { keeps_settings: true, ..Self::without_reseeding(run, violation) }
     }
 
     /// Like [`Shrinker::without_reseeding`], except that it may change the seed to shorten an external program's run.
@@ -368,6 +376,7 @@ impl Shrinker {
             ShrinkStage::SimplifyCommand { command_index, simplification_index } => {
                 simplify_command(&self.smallest_run, command_index, simplification_index)
             }
+            ShrinkStage::SimplifyParameter { .. } if self.keeps_settings => None,
             ShrinkStage::SimplifyParameter { parameter_index, simplification_index } => {
                 reset_or_decrement_parameter(&self.smallest_run, parameter_index, simplification_index)
             }

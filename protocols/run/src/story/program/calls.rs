@@ -213,7 +213,7 @@ impl Calls {
     /// Describes the input of `event`, if a node or a service handles it.
     fn begin(&self, narrator: &Narrator<'_>, event: EventId, record: EventRecord) -> Option<Call> {
         let (node, failure) = (record.actor?, narrator.failure);
-        let (input, cause) = match (record.kind, failure.delivered(event)) {
+        let (input, cause) = match (record.kind, failure.trace.delivered(event)) {
             (_, Some((id, arrow))) if node.is_node() || arrow.is_request => {
                 (Input::Message(Message::new(narrator, (id, arrow))), self.senders.get(&id).copied())
             }
@@ -249,8 +249,8 @@ impl Calls {
         held.extend(sends.map(|it| (index, it.executed_program_line_numbers.first().copied())));
         self.all.push(call);
         let mut previous: Option<(MessageArrow, (usize, Option<u32>))> = None;
-        let count = failure.sent_in(event).count();
-        for (done, (id, arrow)) in failure.sent_in(event).enumerate() {
+        let count = failure.trace.sent_in(event).count();
+        for (done, (id, arrow)) in failure.trace.sent_in(event).enumerate() {
             let sent = Message::new(narrator, (id, arrow));
             // The network may have duplicated the previous message, but a node may also send the same one twice.
             let is_copy = |(other, (sender, line)): &(MessageArrow, (usize, _))| {

@@ -129,7 +129,7 @@ impl<'a> Inquiry<'a> {
 
     /// The call that responds to `request`, and its response.
     pub fn response(&self, request: &OperationRecord) -> Option<(usize, MessageId)> {
-        let (id, _) = self.narrator.failure.delivered(request.completed_by?)?;
+        let (id, _) = self.narrator.failure.trace.delivered(request.completed_by?)?;
         Some((*self.calls.senders.get(&id)?, id))
     }
 
@@ -268,7 +268,7 @@ impl<'a> Inquiry<'a> {
         self.follow(changed, if has_conditions { Lead::LastConditions } else { Lead::Changes });
         let failure = self.narrator.failure;
         if let Some(index) = changed.filter(|_| detection.is_none())
-            && failure.time_of(self.call(index).event) + LONG_TIME < failure.harm.at
+            && failure.trace.time_of(self.call(index).event) + LONG_TIME < failure.harm.at
         {
             self.note(index).remark = Some(format!("{node}'s state does not change again"));
         }

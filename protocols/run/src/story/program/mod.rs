@@ -30,10 +30,12 @@ use super::mechanism::Misfire;
 use super::reruns::Meter;
 use super::steps::{Beat, Narrator, Purpose};
 use crate::debug::Tree;
+use crate::explain::explanation::TraceExplainer;
 use calls::{Calls, Message};
 use inquiry::Inquiry;
 use sim::ids::MessageId;
-use sim::trace::timeline_data::{OperationRecord, Value};
+use sim::trace::EventKind;
+use sim::trace::timeline_data::{MessageArrow, OperationRecord, Value};
 use source::Source;
 use trail::Trail;
 
@@ -46,7 +48,8 @@ impl Narrator<'_> {
         let arrow = self.failure.trace.timeline.arrow(id)?;
         let has = |message, value: &Tree| contains(&Message::new(self, message).body, value, false);
         self.witnesses.iter().filter(|it| it.invoked_by <= arrow.sent_by).find_map(|witness| {
-            let earlier = self.failure.sent_between(witness.invoked, arrow.ended).take(MAX_EARLIER_MESSAGES);
+            let earlier =
+                self.failure.trace.sent_between(witness.invoked, arrow.ended).take(MAX_EARLIER_MESSAGES);
             let received = earlier
                 .filter(|(_, it)| it.to == arrow.to && !it.end.is_lost() && it.end_event < arrow.end_event);
             let is_news =
@@ -94,6 +97,32 @@ pub(super) async fn add_handlers(
         beats.push(Beat { actors, code, line_step, label: inquiry.label(note), ..beat });
     }
     beats.extend(inquiry.logged_exception());
+    add_resends(narrator, beats);
+}
+
+/// If two steps handle the same message, tells the timer that sent it the second time.
+fn add_resends(narrator: &Narrator<'_>, beats: &mut Vec<Beat>) {
+    let trace = &narrator.failure.trace;
+    let handled = Vec::from_iter(beats.iter().filter_map(|beat| trace.delivered(beat.event)));
+    let body = |message| Message::new(narrator, message).body;
+
+    for &(id, copy) in &handled {
+        let is_original = |&(other, original): &(MessageId, MessageArrow)| {
+            (original.from, original.to) == (copy.from, copy.to)
+                && original.sent_by < copy.sent_by
+                && body((other, original)) == body((id, copy))
+        };
+        let is_by_timer =
+            trace.event(copy.sent_by).is_some_and(|record| matches!(record.kind, EventKind::Timer(_)));
+        if is_by_timer
+            && beats.iter().all(|beat| beat.event != copy.sent_by)
+            && handled.iter().any(is_original)
+        {
+            let noun = TraceExplainer::new(trace).message_type_noun(&copy);
+            let clause = format!("a timer fires at {}, which resends its {noun} to {}", copy.from, copy.to);
+            beats.push(Beat::new(copy.sent_by, Purpose::Link, clause).labelled("Sent again"));
+        }
+    }
 }
 
 /// Gives each of the inquiry's requests a beat, and removes the beats of requests that a call's step covers.

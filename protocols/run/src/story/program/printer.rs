@@ -3,7 +3,7 @@
 use super::changes::{Change, contains, contents, field, is_scalar, items, name_of};
 use crate::debug::{Key, Tree, changed_paths};
 use crate::sorting::SharedSort;
-use crate::story::scene::MAX_LABEL_CHARS;
+use crate::story::staging::MAX_LABEL_CHARS;
 use sim::lab::code::Language;
 use text::shorten;
 

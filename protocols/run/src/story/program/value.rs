@@ -247,7 +247,7 @@ impl<'a> Inquiry<'a> {
         note.leads.push((Lead::Changes, false));
         let value = self.printer().show(&write.value);
         let copy = fate.copies.iter().find(|(index, _)| self.call(*index).node == reader);
-        let since = self.narrator.failure.time_of(self.call(write.origin).event);
+        let since = self.narrator.failure.trace.time_of(self.call(write.origin).event);
         let has_arrived = fate.has_arrived || holder == reader;
         self.note(answer).remark = match copy {
             Some((_, change)) => Some(format!("{value} is in its {}", show_path(&change.path))),

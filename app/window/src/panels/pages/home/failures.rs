@@ -22,6 +22,10 @@ pub(super) fn show(ui: &mut Ui, thumbnails: &mut ThumbnailCache, actions: &mut V
         ui,
         "Real outages, and failures that papers warn about. Replay each one, fix it, or break it another way.",
     );
+    if widgets::wrapped_link(ui, "Or see what one fault does to many systems").clicked() {
+        actions.push(Action::Navigate(actions::Page::OneFault));
+    }
+    ui.add_space(spacing::STANDARD_GAP);
 
     let lines = MAX_DESCRIPTION_LINES as f32 * TextSize::Secondary.line_height();
     let height = 36.0 + THUMBNAIL_SIZE.y + lines + spacing::ROW_HEIGHT;

@@ -9,6 +9,7 @@ mod front;
 mod header;
 mod labs;
 mod lesson_list;
+mod one_fault;
 mod practice;
 mod project;
 mod resume_card;
@@ -49,6 +50,7 @@ pub struct HomePage {
     /// Whether the page has yet to be shown with its contents, which may still be downloading.
     is_arriving: bool,
     problem_filter: String,
+    lineup: drawing::requests::lineup::LineupView,
 }
 
 impl HomePage {
@@ -134,6 +136,7 @@ impl HomePage {
             Page::Lessons(_) => "the lessons",
             Page::Practice(_) => "the problems",
             Page::Failures => "the failures",
+            Page::OneFault => "the systems",
             Page::Project => "the project",
         };
         show_page_title(ui, page);
@@ -151,6 +154,7 @@ impl HomePage {
                 practice::show_problems(ui, state, thumbnails, section, &mut self.problem_filter, actions);
             }
             Page::Failures => failures::show(ui, thumbnails, actions),
+            Page::OneFault => one_fault::show(ui, state, &mut self.lineup, actions),
             Page::Project => project::show(ui, state, thumbnails, actions),
         });
     }
