@@ -44,7 +44,7 @@ fn requests_are_on_screen_before_any_fault() {
 #[test]
 fn a_partitioned_leader_has_an_outcome_and_a_near_miss() {
     let mut window = after(LAPTOP, &["partition @leader for 2s"], 4_500);
-    assert!(has_label(&window, "Both clients waited") && has_label(&window, "Answering again after"));
+    assert!(has_label(&window, "Both clients waited") && has_label(&window, "Back to normal after"));
     assert!(has_label(&window, "Request by c1, ") && has_label(&window, "Linearizable so far"));
 
     pass_until(&mut window, |state| state.near_miss().is_some());

@@ -1,9 +1,12 @@
-//! How long a story takes: for each run of the gallery, and for each pothole in a 30 s run with many random faults.
+//! How long a story takes: for each run of the gallery, and for each pothole in a 30 s run with many random faults. Also how long
+//! the outcome of a pause takes in each lab, beside a plain replay.
 
 use divan::Bencher;
 use run::Run;
 use run::report::RunExecution;
+use run::story::outcome::{NearMissSearch, Outcomes};
 use run::story::{Harm, Story};
+use sim::rules::RuleCard;
 use std::path::{Path, PathBuf};
 
 fn main() {
@@ -14,11 +17,15 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-fn harm_of(run: &Run) -> Option<Harm> {
+fn finish(run: &Run) -> RunExecution {
     let mut execution = RunExecution::new(run);
     execution.poll_run_ended(u64::MAX);
     while !execution.poll_checkers_done(1_000_000) {}
-    execution.harm()
+    execution
+}
+
+fn harm_of(run: &Run) -> Option<Harm> {
+    finish(run).harm()
 }
 
 fn bench_story(bencher: Bencher<'_, '_>, run: &Run) {
@@ -51,4 +58,35 @@ fn chaos(bencher: Bencher<'_, '_>, line: &str) {
     // The seeds were recorded with the lab's speedups, without which a run may not fail.
     let mut runs = (run.seed..run.seed + 100).map(|seed| run.clone().with_seed(seed));
     bench_story(bencher, &runs.find(|run| harm_of(run).is_some()).expect("a nearby seed fails"));
+}
+
+fn lab_ids() -> impl Iterator<Item = &'static str> {
+    catalog::labs().iter().map(|lab| lab.about().id)
+}
+
+fn paused_run(lab: &str) -> Run {
+    let text = format!("potholes 2\nlab {lab}\nfor 30s\nat 2s pause n1 for 2s\n");
+    Run::parse(&text, catalog::labs()).expect("the text is a run").run
+}
+
+#[divan::bench(args = lab_ids(), sample_count = 5)]
+fn plain_replay(bencher: Bencher<'_, '_>, lab: &str) {
+    let run = paused_run(lab);
+    bencher.bench_local(|| finish(&run));
+}
+
+#[divan::bench(args = lab_ids(), sample_count = 5)]
+fn outcome_with_twin(bencher: Bencher<'_, '_>, lab: &str) {
+    let execution = finish(&paused_run(lab));
+    bencher.bench_local(|| Outcomes::of_finished(&execution));
+}
+
+#[divan::bench(args = lab_ids(), sample_count = 1)]
+fn near_miss(bencher: Bencher<'_, '_>, lab: &str) {
+    let run = paused_run(lab);
+    let outcomes = Outcomes::of_finished(&finish(&run)).expect("the run has a fault");
+    let card = RuleCard::parse(run.lab().card()).expect("the card is valid");
+    bencher.bench_local(|| {
+        NearMissSearch::new(&run, &outcomes.episodes[0], card.clone()).advance(u64::MAX).cloned()
+    });
 }

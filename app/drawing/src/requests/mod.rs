@@ -18,6 +18,9 @@ use std::ops::Range;
 use crate::theme::{self, FontWeight, Palette, TextSize};
 use cells::{Bar, Cells};
 
+/// Explains the bars.
+pub const KEY: &str = "Each bar is a request. Low and green: prompt. Tall and orange: slow. Striped: no result. Hollow: refused. Red cross: wrong.";
+
 /// With more clients than this, all share two bands: one for the requests that went well, and one for the others.
 const MAX_CLIENT_ROWS: usize = 4;
 /// The usual height of a row, which has room for a label, in points.

@@ -285,7 +285,7 @@ impl State {
         match service.state {
             ServiceState::Untested => headline(Verdict::Undecided, &service.summary, "No answers yet"),
             ServiceState::Answering => headline(Verdict::Holds, &service.summary, "Answering"),
-            ServiceState::Recovered => headline(Verdict::Holds, &service.summary, "Answering again"),
+            ServiceState::Recovered => headline(Verdict::Holds, &service.summary, "Recovered"),
             ServiceState::Slow => headline(Verdict::Degraded, &service.summary, "Slow"),
             ServiceState::Partial => headline(Verdict::Degraded, &service.summary, "Partly unavailable"),
             ServiceState::Unavailable => headline(Verdict::Degraded, &service.summary, "Unavailable"),

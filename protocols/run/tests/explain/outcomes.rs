@@ -258,7 +258,14 @@ impl<'a> Audit<'a> {
         let whole_twin = seen(&self.case.control, Time::ZERO, self.case.run.end);
         let is_slow = |request: &Seen<'_>| {
             let alike = self.twin.iter().filter(|other| other.record.function == request.record.function);
-            request.wait > 50 * MILLISECOND && request.wait > 2 * longest(&Vec::from_iter(alike.copied()))
+            let is_same = |other: &&Seen<'_>| {
+                (other.record.client, other.record.invoked) == (request.record.client, request.record.invoked)
+            };
+            let is_delayed =
+                whole_twin.iter().filter(is_same).any(|same| request.wait > same.wait + 200 * MILLISECOND);
+            is_delayed
+                || request.wait > 50 * MILLISECOND
+                    && request.wait > 2 * longest(&Vec::from_iter(alike.copied()))
         };
         let has_failed = |request: &Seen<'_>| matches!(request.fate, Fate::Refused | Fate::NoResult);
         let is_listed =
@@ -323,6 +330,11 @@ impl<'a> Audit<'a> {
             self.names(who, &alike) && leading_number(number.trim_start_matches("a total of ")) == alike.len()
         };
 
+        if sentence == "No client waited much longer than usual" {
+            return Some(
+                self.twin.is_empty() || longest(&self.own) <= longest(&self.twin) * 5 / 4 + 100 * MILLISECOND,
+            );
+        }
         let waiting = capture("{} has been waiting for {}", sentence);
         if let Some([who, wait]) = waiting.or(capture("{} have been waiting, for up to {}", sentence)) {
             return Some(is_about(who, wait, self.harmed_with(&[Fate::Open])));
@@ -344,9 +356,11 @@ impl<'a> Audit<'a> {
                 numbers.map(leading_number) == [&self.own, &self.twin].map(|all| count(all, Fate::Served)),
             );
         }
+        if let Some([twin, own]) = capture("The longest wait rose from {} to {}", sentence) {
+            return Some(is_duration(own, longest(&self.own)) && is_duration(twin, longest(&self.twin)));
+        }
         match sentence {
             "No client noticed" | "The fault had no effect" => Some(self.is_unchanged()),
-            "No client was held up" => Some(self.harmed.is_empty()),
             "No client has sent a request since the fault" => Some(self.own.is_empty()),
             "No request has ended since the fault" => Some(count(&self.own, Fate::Open) == self.own.len()),
             _ => None,
@@ -364,20 +378,23 @@ impl<'a> Audit<'a> {
         };
         let meanwhile = self.own.iter().filter(is_served_meanwhile);
 
-        if let Some([who, length, from, until]) = capture("This affected {} for {}, from {} to {}", sentence)
+        if let Some([length, from, until, who]) =
+            capture("The trouble lasted {}, from {} to {}, and reached {}", sentence)
         {
             let times = [(length, end - start), (from, start), (until, end)];
             return Some(
                 self.names(who, &self.harmed) && times.iter().all(|(text, nanos)| is_duration(text, *nanos)),
             );
         }
-        if let Some([who, from, length]) = capture("This has affected {} since {}, for {} so far", sentence) {
-            let is_ongoing = count(&self.harmed, Fate::Open) > 0;
+        if let Some([length, from, who]) =
+            capture("The trouble has lasted {} so far, since {}, and has reached {}", sentence)
+        {
+            let is_ongoing = count(&self.harmed, Fate::Served) < self.harmed.len();
             return Some(
                 is_ongoing
                     && self.names(who, &self.harmed)
                     && is_duration(from, start)
-                    && is_duration(length, end - start),
+                    && is_duration(length, impact.until.0 - start),
             );
         }
         if let Some([named, others]) = capture("It hit {}, while {} others were served", sentence) {
@@ -436,6 +453,17 @@ impl<'a> Audit<'a> {
                 let mut states =
                     self.case.execution.trace().timeline.lanes.iter().filter_map(|lane| lane.bands.last());
                 Some(states.any(|band| !matches!(band.state, TimelineActorState::Role(_))))
+            }
+            _ if sentence.starts_with("The nodes took no special action") => {
+                let kinds = |execution: &RunExecution, period: std::ops::RangeInclusive<Time>| {
+                    let timeline = &execution.trace().timeline;
+                    let between_nodes =
+                        timeline.arrows.iter().filter(|arrow| arrow.from.is_node() && arrow.to.is_node());
+                    let sent = between_nodes.filter(|arrow| period.contains(&arrow.sent));
+                    BTreeSet::from_iter(sent.map(|arrow| timeline.kinds[usize::from(arrow.kind)]))
+                };
+                let own = kinds(&self.case.execution, impact.from..=impact.until);
+                Some(own.is_subset(&kinds(&self.case.control, Time::ZERO..=self.case.run.end)))
             }
             _ if sentence == "Reads were still served" => Some(meanwhile.count() > 0),
             Consistency::Violated { guarantee, .. }

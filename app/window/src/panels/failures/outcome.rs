@@ -77,6 +77,9 @@ impl OutcomeTab {
         show_steps(ui, state, outcome, actions);
         ui.add_space(spacing::STANDARD_GAP);
         show_what_saved_it(ui, state, actions);
+        if outcome.impact.disruption.is_some() {
+            ui.label(theme::secondary_text(ui, drawing::requests::KEY));
+        }
 
         if drawing::raster::is_export(ui.ctx()) {
             return;

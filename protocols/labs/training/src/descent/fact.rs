@@ -38,7 +38,7 @@ pub enum Fact {
     #[role(JOINING_WORKER_ROLE)]
     #[minor]
     Starts { life: u32 },
-    #[says("{me} joins the training at step {}", step + 1)]
+    #[says("{me} starts training from step {}", step + 1)]
     #[role(WORKER_ROLE)]
     #[minor]
     Joins { step: u64, generation: u32 },

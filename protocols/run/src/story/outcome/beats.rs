@@ -20,7 +20,8 @@ use sim::lab::roster::Roster;
 use sim::names::NameKind;
 use sim::time::{RunPosition, Span, Time};
 use sim::trace::timeline_data::{
-    ExecutedCommand, MessageArrow, OperationOutcome, OperationRecord, Role, RoleCategory, TimelineActorState,
+    ExecutedCommand, MessageArrow, MessageOutcome, OperationOutcome, OperationRecord, Role, RoleCategory,
+    TimelineActorState,
 };
 use sim::trace::{EventKind, Trace};
 
@@ -33,6 +34,7 @@ const RECOVERY: Span = Span::secs(1);
 /// How many messages are searched for a request's last attempt, or for the first loss.
 const MAX_MESSAGES_READ: usize = 2_000;
 
+/// Returns the beats, and whether the nodes did anything that they do not do in the twin.
 pub(super) fn collect(
     observed: &Observed<'_>,
     roster: &Roster,
@@ -40,7 +42,7 @@ pub(super) fn collect(
     twin: &Trace,
     impact: &Impact,
     harm: Option<&Harm>,
-) -> Vec<Beat> {
+) -> (Vec<Beat>, bool) {
     let Observed { run, trace, .. } = *observed;
     let mut beats = Vec::from_iter(
         episode.faults.iter().take(MAX_FAULTS_TOLD).map(|mark| command_beat(trace, roster, mark)),
@@ -53,6 +55,7 @@ pub(super) fn collect(
     }
     add_repairs(trace, roster, episode, &mut beats);
 
+    let mut has_reaction = false;
     if episode.has_effect() {
         let start = episode.faults[0].event;
         let end = EventId(trace.events.partition_point(|record| record.at <= impact.until) as u64)
@@ -68,11 +71,13 @@ pub(super) fn collect(
                 Phase { trace, twin, events, runs_program }.add_reactions(count, &mut beats);
             }
         }
+        has_reaction = beats.iter().any(|beat| beat.purpose == Purpose::Link);
+
         // Without an election or the like, the lost messages are the story.
         if beats.iter().filter(|beat| beat.purpose == Purpose::Link && beat.event < repair).count()
             < MAX_REACTIONS[0]
         {
-            beats.extend(first_loss(trace, start..end));
+            beats.extend(first_loss(trace, start..repair, impact.until));
         }
     }
 
@@ -81,7 +86,7 @@ pub(super) fn collect(
         harm.map(|harm| Beat::new(harm.event, Purpose::Evidence, harm.sentence.clone()).labelled(&harm.name)),
     );
     beats.order_by(|beat| (beat.event, beat.purpose));
-    beats
+    (beats, has_reaction)
 }
 
 fn role_before(trace: &Trace, actor: ActorId, event: EventId) -> Option<Role> {
@@ -102,7 +107,10 @@ fn command_beat(trace: &Trace, roster: &Roster, mark: &ExecutedCommand) -> Beat 
         let ActorSelector::Role(name) = selector else { return };
         let actors = trace.timeline.lanes.iter().map(|lane| lane.actor);
         let holds_it = |actor: &ActorId| {
-            role_before(trace, *actor, mark.event).is_some_and(|role| role.label == &**name)
+            let is_it = |role: Role| {
+                role.label == &**name || &**name == "leader" && role.rank == RoleCategory::Leader
+            };
+            role_before(trace, *actor, mark.event).is_some_and(is_it)
         };
         if let [holder] = Vec::from_iter(actors.filter(holds_it))[..] {
             *selector = ActorSelector::Actor(holder);
@@ -112,7 +120,7 @@ fn command_beat(trace: &Trace, roster: &Roster, mark: &ExecutedCommand) -> Beat 
 
     let mut clause = trace.names().describe_command(&command);
     if mark.nothing_to_do {
-        clause += &format!(", which has no effect: {}", mark.why);
+        clause = format!("the command “{command}” is not carried out: {}", mark.why);
     } else if command.is_fault() {
         let leading = |actor: &ActorId| {
             Some((
@@ -151,12 +159,35 @@ fn add_repairs(trace: &Trace, roster: &Roster, episode: &Episode<'_>, beats: &mu
     }
 }
 
-/// Tells the first message that is lost during `events`, preferring one that is not routine.
-fn first_loss(trace: &Trace, events: std::ops::Range<EventId>) -> Option<Beat> {
-    let sent = trace.sent_between(trace.time_of(events.start), Time::MAX).take(MAX_MESSAGES_READ);
-    let lost = sent.filter(|(_, arrow)| arrow.end.is_lost() && events.contains(&arrow.end_event));
+/// Tells the first message that is lost during `events`, preferring one that is not routine, and what follows it by `now`.
+fn first_loss(trace: &Trace, events: std::ops::Range<EventId>, now: Time) -> Option<Beat> {
+    let sent_since = |time| trace.sent_between(time, now).take(MAX_MESSAGES_READ);
+    // A spare node loses its messages with or without a fault.
+    let has_started = |arrow: &MessageArrow| trace.timeline.state_period_at(arrow.to, arrow.ended).is_some();
+    let is_loss =
+        |arrow: &MessageArrow| arrow.end.is_lost() && events.contains(&arrow.end_event) && has_started(arrow);
+    let lost = sent_since(trace.time_of(events.start)).filter(|(_, arrow)| is_loss(arrow));
     let (id, arrow) = lost.min_by_key(|(_, arrow)| arrow.routine)?;
-    let clause = TraceExplainer::new(trace).describe_lost_message(&arrow);
+
+    let is_alike =
+        |other: &MessageArrow| (other.from, other.to, other.kind) == (arrow.from, arrow.to, arrow.kind);
+    let later = sent_since(arrow.sent).filter(|(other_id, other)| *other_id > id && is_alike(other));
+    let later = Vec::from_iter(later.map(|(_, other)| other));
+    let has_ended = |other: &&MessageArrow| other.ended <= now;
+    let sequel = match later.iter().filter(has_ended).find(|other| other.end == MessageOutcome::Delivered) {
+        Some(next) => {
+            format!(". A later one arrives {} afterwards", format_wait(next.ended.since(arrow.ended)))
+        }
+        None if later.iter().filter(has_ended).any(|other| other.end.is_lost()) => {
+            ". Later ones are lost too".to_owned()
+        }
+        None if later.is_empty() && sent_since(arrow.sent).count() < MAX_MESSAGES_READ => {
+            ". It is not sent again".to_owned()
+        }
+        None => String::new(),
+    };
+
+    let clause = TraceExplainer::new(trace).describe_lost_message(&arrow) + sequel.as_str();
     Some(Beat { messages: vec![id], ..Beat::new(arrow.end_event, Purpose::Link, clause) })
 }
 

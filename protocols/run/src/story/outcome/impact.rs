@@ -18,6 +18,7 @@ const MIN_EXTRA_FAILURES: usize = 3;
 const FEW_REQUESTS: usize = 5;
 /// The run's clients got less done if they completed this many fewer requests, and at most three quarters as many.
 const MIN_SHORTFALL: usize = 5;
+const MIN_LONGER_WAIT: Span = Span::millis(100);
 
 /// What the clients saw during an episode.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -181,6 +182,13 @@ impl Impact {
 
         let worst = worst.map(|(_, request)| request.id);
         Self { from, until, requests, twin_requests, is_unchanged, disruption, worst, excess }
+    }
+
+    /// Whether the longest wait is a quarter longer than in the twin, and noticeably so.
+    pub fn has_longer_waits(&self) -> bool {
+        let usual = self.twin_requests.longest_wait;
+        self.twin_requests.total() > 0
+            && self.requests.longest_wait > usual + Span(usual.0 / 4).max(MIN_LONGER_WAIT)
     }
 
     /// Whether the clients got markedly less done than in the twin.

@@ -186,27 +186,41 @@ impl Outcomes {
     /// Tells the last `count` episodes. `twin` must have reached the same time as `observed`. Returns `None` if there has been no fault.
     pub fn new(observed: &Observed<'_>, twin: &mut Twin, count: usize) -> Option<Self> {
         let first = first_fault(observed.trace, observed.event_count)?;
-        let baseline = Baseline::new(twin.trace(), first.at, observed.now);
+        let baseline = Baseline::new(observed.trace, twin.trace(), first.at, observed.now);
         if !observed.violations.is_empty() {
             twin.check();
         }
 
         let all = episode::split(observed, &baseline);
         let told = all[all.len().saturating_sub(count)..].iter();
-        let episodes = Vec::from_iter(told.map(|episode| Outcome::new(observed, episode, twin, &baseline)));
-        let service = Service::after_faults(observed, &baseline, all.last()?, &episodes.last()?.impact);
-        Some(Self { episodes, service, baseline })
+        let mut episodes = Vec::new();
+        let mut service = None;
+        for episode in told {
+            let impact = Impact::new(observed.trace, twin.trace(), &baseline, episode);
+            service = (episode.as_of == observed.now)
+                .then(|| Service::after_faults(observed, &baseline, episode, &impact));
+            let is_failing = service.as_ref().is_some_and(|service| service.state >= ServiceState::Partial);
+            episodes.push(Outcome::new(observed, episode, twin, impact, is_failing));
+        }
+        Some(Self { episodes, service: service?, baseline })
     }
 }
 
 impl Outcome {
-    fn new(observed: &Observed<'_>, episode: &Episode<'_>, twin: &Twin, baseline: &Baseline) -> Self {
+    /// `is_failing` says that the episode is the latest, and that requests are still failing.
+    fn new(
+        observed: &Observed<'_>,
+        episode: &Episode<'_>,
+        twin: &Twin,
+        impact: Impact,
+        is_failing: bool,
+    ) -> Self {
         let Observed { run, trace, .. } = *observed;
-        let impact = Impact::new(trace, twin.trace(), baseline, episode);
         let (consistency, harm) = judge(observed, episode, twin);
 
         let roster = run.lab().cast(&run.parameters);
-        let beats = beats::collect(observed, &roster, episode, twin.trace(), &impact, harm.as_ref());
+        let (beats, has_reaction) =
+            beats::collect(observed, &roster, episode, twin.trace(), &impact, harm.as_ref());
         let commands = crate::run::enabled_commands(&run.commands);
         let steps = Vec::from_iter(beats.iter().map(|beat| {
             let moment = crate::playback::position_after_events(
@@ -228,7 +242,14 @@ impl Outcome {
         };
         let scene = staging.scene("What the fault did", &beats, &steps, |beat| beat.label.clone());
 
-        let words = wording::Wording { observed, episode, twin: twin.trace(), impact: &impact };
+        let words = wording::Wording {
+            observed,
+            episode,
+            twin: twin.trace(),
+            impact: &impact,
+            is_failing,
+            has_reaction,
+        };
         Self {
             headline: words.headline(&consistency, harm.as_ref()),
             details: words.details(&consistency),

@@ -182,13 +182,16 @@ fn harm_after(
     Some((worst.id, Harm::of_violation(run, &trace, worst, &violations)))
 }
 
-/// Whether `run` keeps `guarantee` without its faults. A fault also reshuffles the later requests, so other seeds are tried too.
+/// Whether `run` is harmless without its faults. A fault also reshuffles the later requests, so it must keep `guarantee` with other
+/// seeds too.
 async fn needs_faults(reruns: &Reruns, run: &Run, guarantee: &'static str) -> bool {
     let reruns = Reruns { kind: HarmKind::Violation(guarantee), ..reruns.clone() };
     for offset in 0..CONTROL_SEEDS {
         let control = without_faults(run).with_seed((run.seed + offset) % crate::run::SEED_UPPER_BOUND);
         let rerun = reruns.examine(&control).await;
-        if rerun.is_none_or(|rerun| rerun.violations.iter().any(|violated| violated.id == guarantee)) {
+        let counts =
+            |violated: &Violated| violated.id == guarantee || offset == 0 && violated.id != "progress";
+        if rerun.is_none_or(|rerun| rerun.violations.iter().any(counts)) {
             return false;
         }
     }
@@ -282,7 +285,7 @@ fn describe(
     let when = if from.is_some() { "" } else { " from the start" };
     NearMiss {
         sentence: format!(
-            "With {condition}{when}, the same fault does harm at {}. {}",
+            "In a rerun with {condition}{when}, the same fault does harm at {}. {}",
             harm.at, harm.sentence
         ),
         set,

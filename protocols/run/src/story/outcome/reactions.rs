@@ -115,7 +115,7 @@ impl Phase<'_> {
                     Some(sim::trace::EventKind::Command(_))
                 )
             };
-            fact.actor.is_node() && (!fact.is_from_kernel() || fact.name != "started" && !is_command())
+            fact.actor.is_node() && fact.name != "started" && !(fact.is_from_kernel() && is_command())
         };
         let own = facts.range(read).filter(is_own).map(|fact| (fact.name, fact));
         let kinds = unusual_kinds(own, usual.filter(|fact| fact.actor.is_node()).map(|fact| fact.name));

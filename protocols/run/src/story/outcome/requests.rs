@@ -1,7 +1,7 @@
 //! How one request fared, measured against the twin.
 
 use super::wording::format_wait;
-use sim::ids::ActorId;
+use sim::ids::{ActorId, OperationId};
 use sim::time::{Span, Time};
 use sim::trace::Trace;
 use sim::trace::timeline_data::{OperationOutcome, OperationRecord};
@@ -9,6 +9,8 @@ use sim::trace::timeline_data::{OperationOutcome, OperationRecord};
 /// A wait is slow if it is this many times the twin's longest for that kind of request, and longer by [`MIN_DELAY`].
 const SLOW_FACTOR: u64 = 2;
 const MIN_DELAY: Span = Span::millis(50);
+/// A request that the twin also sent is slow as soon as it takes a quarter longer than there, and longer by this much.
+const MIN_DELAY_OF_SAME: Span = Span::millis(200);
 
 /// What a client has seen of a request, from the least to the most serious.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,6 +35,8 @@ pub enum RequestStatus {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Baseline {
     longest_waits: Vec<(&'static str, Span)>,
+    /// The requests that have taken markedly longer than in the twin, in order, each with the wait from which that is so.
+    delayed: Vec<(OperationId, Span)>,
     first_fault: Time,
 }
 
@@ -65,9 +69,21 @@ pub(super) fn is_refused(request: &OperationRecord) -> bool {
     request.outcome == OperationOutcome::Failed && !has_no_result(request) && request.function != "cas"
 }
 
+/// The same request in `twin`, if it was sent there too and has succeeded by `now`.
+pub(super) fn counterpart<'a>(
+    twin: &'a Trace,
+    request: &OperationRecord,
+    now: Time,
+) -> Option<&'a OperationRecord> {
+    let mut simultaneous =
+        sent_by(twin, request.invoked).iter().rev().take_while(|other| other.invoked == request.invoked);
+    let same = simultaneous.find(|other| (other.client, &other.label) == (request.client, &request.label));
+    same.filter(|other| other.is_ok() && ended(other, now).is_some())
+}
+
 impl Baseline {
-    /// Measures the requests of `twin` up to `now`.
-    pub(super) fn new(twin: &Trace, first_fault: Time, now: Time) -> Self {
+    /// Measures the requests of `twin` up to `now`, and compares those that `trace` has too.
+    pub(super) fn new(trace: &Trace, twin: &Trace, first_fault: Time, now: Time) -> Self {
         let mut longest_waits: Vec<(&'static str, Span)> = Vec::new();
         let mut clients: Vec<ActorId> = Vec::new();
         for request in sent_by(twin, now) {
@@ -84,7 +100,14 @@ impl Baseline {
                 None => longest_waits.push((request.function, wait)),
             }
         }
-        Self { longest_waits, first_fault }
+
+        let long = sent_by(trace, now).iter().filter(|request| waited(request, now) > MIN_DELAY_OF_SAME);
+        let delayed = long.filter_map(|request| {
+            let usual = waited(counterpart(twin, request, now)?, now);
+            let limit = usual + Span(usual.0 / 4).max(MIN_DELAY_OF_SAME);
+            (waited(request, now) > limit).then_some((request.id, limit))
+        });
+        Self { longest_waits, delayed: delayed.collect(), first_fault }
     }
 
     /// The twin's longest wait for this kind of request or, if it has sent none, for any.
@@ -93,10 +116,16 @@ impl Baseline {
         own.or_else(|| self.longest_waits.iter().max_by_key(|(_, wait)| *wait)).map(|(_, wait)| *wait)
     }
 
-    /// Whether `request` has taken much longer by `now` than any like it does in the twin.
+    /// Whether `request` has taken much longer by `now` than it does in the twin, or than any like it does.
     pub(super) fn is_late(&self, request: &OperationRecord, now: Time) -> bool {
         let limit = self.longest_wait(request).map(|wait| (wait * SLOW_FACTOR).max(wait + MIN_DELAY));
-        ended(request, self.first_fault).is_none() && limit.is_some_and(|limit| waited(request, now) > limit)
+        let own = self
+            .delayed
+            .binary_search_by_key(&request.id, |(id, _)| *id)
+            .ok()
+            .map(|index| self.delayed[index].1);
+        ended(request, self.first_fault).is_none()
+            && [limit, own].into_iter().flatten().any(|limit| waited(request, now) > limit)
     }
 
     /// The status of `request` at `now`. Only a checker can call it [wrong](RequestStatus::Wrong).

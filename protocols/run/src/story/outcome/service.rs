@@ -140,6 +140,11 @@ impl Recent<'_> {
         let Some(end) = ended(request, self.now) else { return false };
         let mut later = self.served.iter().take_while(|other| other.invoked >= end);
         let is_healed = self.healed.is_some();
+        let is_served_since =
+            |other: &&OperationRecord| other.client == request.client && other.completed >= Some(end);
+        if is_healed && self.served.iter().any(is_served_since) {
+            return true;
+        }
         if !later.clone().any(|other| other.client == request.client) {
             // A client that has nothing more to ask is not failed by a fault that has ended.
             let is_last = self
@@ -150,9 +155,7 @@ impl Recent<'_> {
         }
 
         let is_old = self.now.since(end) > MEMORY.max(waited(request, self.now) * 2);
-        is_healed
-            || is_old
-            || later.any(|other| other.key == request.key && is_read(other) == is_read(request))
+        is_old || later.any(|other| other.key == request.key && is_read(other) == is_read(request))
     }
 
     /// Reports the clients whose last two responses were both late.
@@ -183,7 +186,7 @@ impl Recent<'_> {
             }
             Some(disruption) if self.now.since(disruption.until) < NEWS => {
                 let length = format_wait(disruption.until.since(disruption.from));
-                (ServiceState::Recovered, format!("Answering again after {length}"))
+                (ServiceState::Recovered, format!("Back to normal after {length}"))
             }
             _ => (ServiceState::Answering, "Answering".to_owned()),
         };

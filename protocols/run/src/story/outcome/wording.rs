@@ -2,7 +2,7 @@
 
 use super::episode::Episode;
 use super::impact::{Impact, Trouble, clients_of, requests_during};
-use super::requests::{ended, sent_by, waited};
+use super::requests::{counterpart, ended, sent_by, waited};
 use super::{Consistency, Observed};
 use crate::format::history::find_operation;
 use crate::story::Harm;
@@ -32,6 +32,10 @@ pub(super) struct Wording<'a> {
     pub episode: &'a Episode<'a>,
     pub twin: &'a Trace,
     pub impact: &'a Impact,
+    /// Whether requests are still failing.
+    pub is_failing: bool,
+    /// Whether the nodes did anything that they do not do in the twin.
+    pub has_reaction: bool,
 }
 
 impl Wording<'_> {
@@ -93,7 +97,12 @@ impl Wording<'_> {
                 }
                 _ if requests.total() == requests.open => "No request has ended since the fault".to_owned(),
                 impact if impact.is_unchanged && !has_violation => "No client noticed".to_owned(),
-                _ => "No client was held up".to_owned(),
+                impact if impact.has_longer_waits() => {
+                    let [usual, wait] =
+                        [twin_requests, requests].map(|tally| format_wait(tally.longest_wait));
+                    format!("The longest wait rose from {usual} to {wait}")
+                }
+                _ => "No client waited much longer than usual".to_owned(),
             };
         };
 
@@ -125,7 +134,13 @@ impl Wording<'_> {
         sentences.extend(self.extent());
         sentences.extend(self.compare_waits());
         sentences.extend(self.compare_counts());
+        sentences.extend(self.compare_refusals());
         sentences.extend(self.why_spared());
+        if !self.has_reaction && self.episode.has_effect() {
+            sentences.push(
+                "The nodes took no special action, and only sent their usual kinds of message.".to_owned(),
+            );
+        }
 
         if let Consistency::Violated { also_in_twin: true, .. } = consistency {
             sentences.push(format!("The same guarantee is also violated without {}.", self.the_faults()));
@@ -139,14 +154,15 @@ impl Wording<'_> {
     /// Says when the disruption was, whom it reached, and whether it was limited to writes or to a few keys.
     fn extent(&self) -> Option<String> {
         let disruption = self.impact.disruption.as_ref()?;
-        let is_ongoing = self.harmed().any(|request| ended(request, self.impact.until).is_none());
+        let is_ongoing =
+            self.is_failing || self.harmed().any(|request| ended(request, self.impact.until).is_none());
         let who = self.name(&disruption.clients);
-        let length = format_wait(disruption.until.since(disruption.from));
+        let start = disruption.from;
+        let end = if is_ongoing { self.impact.until } else { disruption.until };
+        let length = format_wait(end.since(start));
         let mut sentence = match is_ongoing {
-            true => format!("This has affected {who} since {}, for {length} so far.", disruption.from),
-            false => {
-                format!("This affected {who} for {length}, from {} to {}.", disruption.from, disruption.until)
-            }
+            true => format!("The trouble has lasted {length} so far, since {start}, and has reached {who}."),
+            false => format!("The trouble lasted {length}, from {start} to {end}, and reached {who}."),
         };
 
         let is_within = |request: &&OperationRecord| {
@@ -176,7 +192,7 @@ impl Wording<'_> {
     }
 
     fn compare_waits(&self) -> Option<String> {
-        let Impact { requests, twin_requests, from, until, is_unchanged, .. } = *self.impact;
+        let Impact { requests, twin_requests, until, is_unchanged, .. } = *self.impact;
         let without = self.the_faults();
         if twin_requests.total() == 0 {
             return None;
@@ -185,14 +201,7 @@ impl Wording<'_> {
             return Some(format!("Every request goes exactly as it does without {without}."));
         }
 
-        let same = self.worst().and_then(|worst| {
-            let is_same = |other: &&OperationRecord| {
-                (other.client, other.invoked, &other.label) == (worst.client, worst.invoked, &worst.label)
-            };
-            requests_during(self.twin, from, until)
-                .find(is_same)
-                .filter(|other| other.is_ok() && ended(other, until).is_some())
-        });
+        let same = self.worst().and_then(|worst| counterpart(self.twin, worst, until));
         Some(match same {
             Some(same) => {
                 let wait = format_wait(waited(same, until));
@@ -213,15 +222,18 @@ impl Wording<'_> {
 
         let served = pluralize(requests.served as u64, "request");
         let were = if requests.served == 1 { "was" } else { "were" };
-        let mut sentence = format!(
+        Some(format!(
             "From {from} to {until}, {served} {were} served, against {} without {}.",
             twin_requests.served,
             self.the_faults(),
-        );
-        if requests.refused > twin_requests.refused {
-            sentence += &format!(" Refusals rose from {} to {}.", twin_requests.refused, requests.refused);
-        }
-        Some(sentence)
+        ))
+    }
+
+    /// Workloads with refusals of their own vary by chance, so a rise is mentioned only beside other harm.
+    fn compare_refusals(&self) -> Option<String> {
+        let (refused, usual) = (self.impact.requests.refused, self.impact.twin_requests.refused);
+        let is_news = refused > usual && (usual == 0 || self.impact.disruption.is_some());
+        is_news.then(|| format!("Refusals rose from {usual} to {refused}."))
     }
 
     /// If no client was held up, says which nodes served them.

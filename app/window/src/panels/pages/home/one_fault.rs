@@ -24,8 +24,7 @@ pub(super) fn show(ui: &mut Ui, state: &State, view: &mut LineupView, actions: &
     let rows = spec.systems.iter().map(|system| (system, state.lineups.row(system, spec.fault)));
     ui.scope(|ui| view.show(ui, spec.fault, rows, true, actions));
     ui.add_space(spacing::WIDE_GAP);
-    let key = "Each bar is a request. Low and green: prompt. Tall and orange: slow. Striped: no result. Hollow: refused. Red cross: wrong.";
-    ui.label(theme::secondary_text(ui, key));
+    ui.label(theme::secondary_text(ui, drawing::requests::KEY));
 }
 
 fn show_faults(ui: &mut Ui, spec: &LineupSpec, actions: &mut Vec<Action>) {
