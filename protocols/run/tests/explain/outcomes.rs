@@ -172,7 +172,8 @@ impl Case {
         let violations = violated(&self.execution.report());
         let last = outcomes.episodes.last().unwrap();
         let is_verdict_right = match &last.consistency {
-            Consistency::Kept | Consistency::Undecided => violations.is_empty(),
+            Consistency::Kept => violations.is_empty() && self.execution.report().exit_code() == 0,
+            Consistency::Undecided => violations.is_empty(),
             Consistency::ViolatedEarlier => !violations.is_empty(),
             Consistency::Violated { guarantee, .. } => violations.contains(*guarantee),
         };
@@ -454,7 +455,7 @@ impl<'a> Audit<'a> {
                     self.case.execution.trace().timeline.lanes.iter().filter_map(|lane| lane.bands.last());
                 Some(states.any(|band| !matches!(band.state, TimelineActorState::Role(_))))
             }
-            _ if sentence.starts_with("The nodes took no special action") => {
+            _ if sentence.starts_with("The nodes sent only") => {
                 let kinds = |execution: &RunExecution, period: std::ops::RangeInclusive<Time>| {
                     let timeline = &execution.trace().timeline;
                     let between_nodes =
@@ -475,6 +476,13 @@ impl<'a> Audit<'a> {
         }
     }
 
+    /// The number of messages that a client sent while it waited for `request`.
+    fn count_sent(&self, request: &Seen<'_>) -> usize {
+        let period = request.record.invoked.0..request.record.invoked.0 + request.wait;
+        let arrows = self.case.execution.trace().timeline.arrows.iter();
+        arrows.filter(|arrow| arrow.from == request.record.client && period.contains(&arrow.sent.0)).count()
+    }
+
     /// A step about a fault or a request matches one, and any other step is at the time of a real event.
     fn is_step_true(&self, step: &run::story::Step) -> bool {
         if let Some(fault) = step.faults.first() {
@@ -488,25 +496,21 @@ impl<'a> Audit<'a> {
         }
 
         let fates = [
-            ("{} gets its response to “{}”{} after {}.", &[Fate::Served][..]),
+            ("{} gets its response to “{}”{} after {}s{}", &[Fate::Served][..]),
             ("{} gets a refusal of “{}”{} after {}s{}", &[Fate::Refused, Fate::Served]),
             ("{} gives up on “{}”{} after {}s{}", &[Fate::NoResult]),
             ("{} is still waiting for “{}”{} after {}s{}", &[Fate::Open]),
         ];
-        let claim = fates.iter().find_map(|(template, fates)| {
-            let whole = capture::<4>(&template.replace("{}.", "{}"), step.text.trim_end_matches('.'));
-            let whole = whole.map(|[who, label, _, wait]| (who, label, wait.to_owned()));
-            let start = capture(template, &step.text)
-                .map(|[who, label, _, wait, _]| (who, label, format!("{wait}s")));
-            Some((whole.or(start)?, *fates))
-        });
-        let Some(((who, label, wait), fates)) = claim else {
+        let claim = fates.iter().find_map(|(template, fates)| Some((capture(template, &step.text)?, *fates)));
+        let Some(([who, label, _, wait, rest], fates)) = claim else {
             return self.case.execution.trace().event(step.event).is_some_and(|record| record.at == step.at);
         };
         self.harmed_with(fates).iter().any(|request| {
             who.ends_with(&request.record.client.to_string())
                 && *request.record.label == *label
-                && is_duration(&wait, request.wait)
+                && is_duration(&format!("{wait}s"), request.wait)
+                && capture(". That took {} attempts.", rest)
+                    .is_none_or(|[number]| leading_number(number) <= self.count_sent(request))
         })
     }
 }

@@ -176,13 +176,16 @@ fn first_loss(trace: &Trace, events: std::ops::Range<EventId>, now: Time) -> Opt
     let has_ended = |other: &&MessageArrow| other.ended <= now;
     let sequel = match later.iter().filter(has_ended).find(|other| other.end == MessageOutcome::Delivered) {
         Some(next) => {
-            format!(". A later one arrives {} afterwards", format_wait(next.ended.since(arrow.ended)))
+            format!(
+                ". The next of its kind gets through {} later",
+                format_wait(next.ended.since(arrow.ended))
+            )
         }
         None if later.iter().filter(has_ended).any(|other| other.end.is_lost()) => {
-            ". Later ones are lost too".to_owned()
+            ". More of its kind are lost too".to_owned()
         }
         None if later.is_empty() && sent_since(arrow.sent).count() < MAX_MESSAGES_READ => {
-            ". It is not sent again".to_owned()
+            format!(". No more of its kind are sent to {}", arrow.to)
         }
         None => String::new(),
     };
@@ -221,7 +224,7 @@ fn request_beat(trace: &Trace, request: &OperationRecord, now: Time) -> Beat {
 
     let Some(event) = end else {
         let why = explain_silence(trace, request, now, reason);
-        let clause = format!("{client} is still waiting for “{label}” after {wait}{why}");
+        let clause = format!("{client} is still waiting for “{label}” at {now}, after {wait}{why}");
         let latest =
             EventId(trace.events.partition_point(|record| record.at <= now).saturating_sub(1) as u64);
         return Beat { is_summary: true, ..Beat::new(latest, Purpose::Request, clause) };
@@ -236,7 +239,10 @@ fn request_beat(trace: &Trace, request: &OperationRecord, now: Time) -> Beat {
                 explain_silence(trace, request, now, reason)
             )
         }
-        OperationOutcome::Ok => format!("{client} gets its response to “{label}”{from}, after {wait}"),
+        OperationOutcome::Ok => format!(
+            "{client} gets its response to “{label}”{from}, after {wait}{}",
+            describe_attempts(trace, request)
+        ),
         OperationOutcome::Failed => {
             format!("{client} gets a refusal of “{label}”{from} after {wait}{because}")
         }
@@ -245,6 +251,23 @@ fn request_beat(trace: &Trace, request: &OperationRecord, now: Time) -> Beat {
         ),
     };
     Beat::new(event, Purpose::Request, clause).labelled(&format!("After {wait}"))
+}
+
+/// A further sentence on how often the client sent a request that has ended, if it did so more than once.
+fn describe_attempts(trace: &Trace, request: &OperationRecord) -> String {
+    let end = request.completed.unwrap_or(request.invoked);
+    // The messages of a client's concurrent requests cannot be told apart.
+    let mut concurrent = requests_during(trace, request.invoked, end).filter(|other| other.invoked < end);
+    let is_alone = concurrent.all(|other| other.client != request.client || other.id == request.id);
+    let first = trace.sent_in(request.invoked_by).find(|(_, arrow)| arrow.from == request.client);
+    let Some((_, first)) = first.filter(|_| is_alone) else { return String::new() };
+
+    let sent = trace.sent_between(request.invoked, end).take(MAX_MESSAGES_READ).map(|(_, arrow)| arrow);
+    let attempts =
+        sent.filter(|arrow| (arrow.from, arrow.kind) == (first.from, first.kind) && arrow.sent < end);
+    let mut events = Vec::from_iter(attempts.map(|arrow| arrow.sent_by));
+    events.dedup();
+    if events.len() > 1 { format!(". That took {} attempts", events.len()) } else { String::new() }
 }
 
 /// A further sentence on the last message that the client sent while it waited for `request`, or on the last refusal.

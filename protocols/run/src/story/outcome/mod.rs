@@ -44,7 +44,7 @@ use sim::command::TimedCommand;
 use sim::ids::EventId;
 use sim::time::Time;
 use sim::trace::Trace;
-use sim::view::{ClusterView, UnavailablePart};
+use sim::view::UnavailablePart;
 
 /// A report tells only this many of the last episodes.
 const MAX_REPORTED: usize = 3;
@@ -113,51 +113,42 @@ pub struct Observed<'a> {
 impl<'a> Observed<'a> {
     /// The run up to the moment that `playback` shows.
     pub fn shown_by(playback: &'a Playback) -> Self {
-        let random_faults = playback.chaos_generated_commands();
-        Self::new(
-            playback.run(),
-            playback.trace(),
-            random_faults,
-            playback.view(),
-            playback.shown_moment().at,
-            playback.guarantee_statuses(),
-        )
+        let (run, trace, view) = (playback.run(), playback.trace(), playback.view());
+        let statuses = playback.guarantee_statuses();
+        Self {
+            run,
+            trace,
+            random_faults: playback.chaos_generated_commands(),
+            now: playback.shown_moment().at,
+            event_count: view.events,
+            violations: Violated::all(run, trace, statuses, view.events),
+            is_undecided: is_undecided(statuses, playback.is_at_end()),
+            unavailable: view.unavailable,
+        }
     }
 
     /// A run that has ended.
     pub fn at_end_of(execution: &'a RunExecution) -> Self {
-        let random_faults = execution.simulation().chaos();
-        Self::new(
-            execution.run(),
-            execution.trace(),
-            random_faults,
-            &execution.simulation().view(),
-            execution.actual_end_position().at,
-            &execution.guarantee_statuses(),
-        )
-    }
-
-    fn new(
-        run: &'a Run,
-        trace: &'a Trace,
-        random_faults: &'a [TimedCommand],
-        view: &ClusterView,
-        now: Time,
-        statuses: &[GuaranteeStatus],
-    ) -> Self {
+        let (run, trace) = (execution.run(), execution.trace());
+        let statuses = execution.guarantee_statuses();
         Self {
             run,
             trace,
-            random_faults,
-            now,
-            event_count: view.events,
-            unavailable: view.unavailable,
-            violations: Violated::all(run, trace, statuses, view.events),
-            is_undecided: statuses
-                .iter()
-                .any(|status| status.counts_toward_run_failure() && status.holds.is_none()),
+            random_faults: execution.simulation().chaos(),
+            now: execution.actual_end_position().at,
+            event_count: execution.event_count(),
+            violations: Violated::all(run, trace, &statuses, execution.event_count()),
+            is_undecided: is_undecided(&statuses, true),
+            unavailable: execution.simulation().view().unavailable,
         }
     }
+}
+
+/// Whether some guarantee cannot be said to hold. One whose deadline is still to come holds so far, until the run has ended.
+fn is_undecided(statuses: &[GuaranteeStatus], has_ended: bool) -> bool {
+    statuses.iter().filter(|status| status.counts_toward_run_failure()).any(|status| {
+        status.holds.is_none() || status.doubt.as_ref().is_some_and(|doubt| has_ended || !doubt.is_premature)
+    })
 }
 
 /// The outcomes of a run's latest faults, and the state that they have left it in.

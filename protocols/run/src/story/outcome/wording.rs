@@ -43,7 +43,7 @@ impl Wording<'_> {
         let verdict = match (consistency, harm) {
             (_, Some(harm)) => format!("{}{}", harm.name, harm.qualifier()),
             (Consistency::ViolatedEarlier, _) => "A guarantee had already been violated".to_owned(),
-            (Consistency::Undecided, _) => "The checkers have no verdict yet".to_owned(),
+            (Consistency::Undecided, _) => "No violation was found, but a check is undecided".to_owned(),
             _ => "No guarantee was violated".to_owned(),
         };
         format!("{}. {verdict}.", self.what_clients_saw(harm.is_some()))
@@ -137,9 +137,7 @@ impl Wording<'_> {
         sentences.extend(self.compare_refusals());
         sentences.extend(self.why_spared());
         if !self.has_reaction && self.episode.has_effect() {
-            sentences.push(
-                "The nodes took no special action, and only sent their usual kinds of message.".to_owned(),
-            );
+            sentences.push("The nodes sent only their usual kinds of message.".to_owned());
         }
 
         if let Consistency::Violated { also_in_twin: true, .. } = consistency {
