@@ -134,12 +134,12 @@ impl Case {
 
         let mut rng = KeyedRng::new(seed, RandomPurpose::Workload, lab.about().id.len() as u64, 0, 0);
         let nodes = u64::from(lab.population(&run.parameters).nodes);
-        for _ in 0..rng.random_between(1, 2) {
+        for _ in 0..rng.random_between(1, 3) {
             let at = rng.random_between(1_000, 3_500);
-            let node = rng.random_between(1, nodes);
+            let node = rng.random_between(1, nodes + 1);
             let other = node % nodes + 1;
             let length = rng.random_between(100, 2_500);
-            let lines = match rng.random_between(0, 5) {
+            let lines = match rng.random_below(6) {
                 0 => format!("{at}ms crash n{node}"),
                 1 => format!("{at}ms crash n{node}; {}ms restart n{node}", at + length),
                 2 => format!("{at}ms partition n{node} for {length}ms"),
