@@ -18,7 +18,7 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/rust
-      - run: sudo apt-get update && sudo apt-get install -y build-essential default-jdk-headless golang-go parallel perl python3 strace
+      - run: sudo apt-get update && sudo apt-get install -y build-essential default-jdk-headless golang-go parallel perl postgresql python3 strace
       - name: cargo deep, with no test ignored for lack of a program
         shell: bash
         run: |
