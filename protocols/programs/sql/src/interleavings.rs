@@ -3,7 +3,8 @@
 //! BEGIN, SET TRANSACTION and STOP IF are not steps of their own, because no other client can tell when they happen. A client whose
 //! statement is waiting sends nothing, and one that gets an error rolls back and does not retry.
 
-use super::engine::{Completion, ConnectionId, Database, Reply};
+use super::engine::Database;
+use super::observation::{Completion, ConnectionId, Reply};
 use super::script::{self, ScriptError, ScriptStep, Sender};
 use super::syntax::{Action, Instruction, IsolationLevel, Name, Statement};
 use super::{SqlError, SqlState, Value};
@@ -234,7 +235,7 @@ impl Position {
     }
 
     fn deliver(&mut self, workload: &Workload, completions: Vec<Completion>) -> Result<(), ScriptError> {
-        for Completion { connection, result } in completions {
+        for Completion { connection, result, .. } in completions {
             let index = workload
                 .programs
                 .iter()

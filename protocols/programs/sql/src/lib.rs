@@ -1,7 +1,8 @@
 //! Transaction isolation in one database, as PostgreSQL implements it (its manual, chapter 13; Ports and Grittner, VLDB 2012).
 //!
 //! [`syntax`] parses a small part of SQL, and the [`engine`] runs it one statement at a time on several connections. A [`script`]
-//! says which connection sends each statement, and [`interleavings`] tries every order in which they can do so.
+//! says which connection sends each statement, and [`interleavings`] tries every order in which they can do so. The
+//! [`checker`] names the anomaly in what the clients saw.
 //!
 //! # How it differs from PostgreSQL
 //!
@@ -13,9 +14,11 @@
 //! - Arithmetic has 64 bits, and an `int` is checked against its range only when it is stored. Texts are compared by their bytes,
 //!   and are never converted to numbers.
 
+pub mod checker;
 pub mod engine;
 mod error;
 pub mod interleavings;
+pub mod observation;
 pub mod script;
 pub mod syntax;
 mod value;

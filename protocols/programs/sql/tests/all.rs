@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "what fails here fails the test")]
 
+mod anomalies;
 mod hermitage;
 mod interleavings;
 #[cfg(unix)]
@@ -10,9 +11,10 @@ mod schedules;
 mod statements;
 mod transcript;
 
-use sql::engine::{Completion, Database, Reply};
+use sql::engine::Database;
+use sql::observation::{Completion, Reply};
 use sql::script::{self, Sender};
-use sql::syntax::{Instruction, IsolationLevel};
+use sql::syntax::{Instruction, IsolationLevel, Statement};
 use sql::{SqlError, Value};
 use transcript::{show_rows, show_step};
 
@@ -37,12 +39,20 @@ fn show_completions(sender: u8, completions: &[Completion]) -> String {
     show_step(sender, completions.iter().map(|done| (done.connection, show(&done.result))).collect())
 }
 
+/// The statements of a script, each with its connection.
+fn statements_of(text: &str) -> impl Iterator<Item = (u8, Statement)> + use<> {
+    script::parse(text).unwrap().into_iter().map(|step| {
+        let Instruction::Send { statement, .. } = step.instruction else { panic!("{}", step.text) };
+        (if let Sender::Connection(number) = step.sender { number } else { 0 }, statement)
+    })
+}
+
 /// Runs a script, and returns what each statement led to.
 fn play(level: IsolationLevel, text: &str) -> Vec<String> {
     let mut database = Database::new(level);
-    Vec::from_iter(script::parse(text).unwrap().iter().map(|step| {
-        let Instruction::Send { statement, .. } = &step.instruction else { panic!("{}", step.text) };
-        let connection = if let Sender::Connection(number) = step.sender { number } else { 0 };
-        show_completions(connection, &database.execute(connection, statement))
-    }))
+    statements_of(text)
+        .map(|(connection, statement)| {
+            show_completions(connection, &database.execute(connection, &statement))
+        })
+        .collect()
 }

@@ -2,14 +2,14 @@
 
 use super::*;
 
-const SETUP: &str =
+pub(super) const SETUP: &str =
     "create table stock (id int primary key, units int); insert into stock values (1, 100), (2, 200);
     begin; -- T1
     begin; -- T2
     begin; -- T3\n";
 
 /// Each has its name, the number of levels that allow it, a script, and the results that would show it. `_` stands for any result.
-const ANOMALIES: [(&str, usize, &str, &[&str]); 10] = [
+pub(super) const ANOMALIES: [(&str, usize, &str, &[&str]); 10] = [
     (
         "G0, write cycles",
         0,

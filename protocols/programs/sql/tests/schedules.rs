@@ -2,8 +2,8 @@
 
 use super::*;
 use sim::environment::random::{KeyedRng, RandomPurpose};
+use sql::checker::History;
 use sql::engine::{TransactionId, TransactionStatus};
-use sql::syntax::Statement;
 
 pub(super) const CREATE: &str =
     "create table t (id int primary key, n int, tag text unique); create table u (id int, n int)";
@@ -16,6 +16,7 @@ pub(super) struct Schedule {
     pub steps: Vec<(u8, String, String)>,
     /// Whether a statement woke two waiters, which then race in PostgreSQL.
     pub has_race: bool,
+    pub history: History,
     /// The statements and results of each transaction that committed, ending with the final reads.
     committed: Vec<Vec<(Statement, String)>>,
 }
@@ -58,13 +59,13 @@ fn random_program(rng: &mut KeyedRng) -> Vec<String> {
     }
 }
 
-fn initial(level: IsolationLevel) -> Database {
+fn initial(level: IsolationLevel) -> (Database, History) {
     let mut database = Database::new(level);
-    CREATE
-        .split(';')
-        .chain(FILL.split(';'))
-        .for_each(|text| drop(database.execute(0, &text.parse().unwrap())));
-    database
+    let mut history = History::default();
+    for (connection, statement) in statements_of(&format!("{CREATE}; {FILL}")) {
+        history.record(connection, &statement, &database.execute(connection, &statement));
+    }
+    (database, history)
 }
 
 impl Schedule {
@@ -73,8 +74,8 @@ impl Schedule {
         let mut programs = vec![vec!["select * from t".to_owned(), "select * from u".to_owned()]];
         programs.extend(Vec::from_iter((0..rng.random_between(2, 4)).map(|_| random_program(&mut rng))));
 
-        let mut database = initial(level);
-        let mut schedule = Self { steps: Vec::new(), has_race: false, committed: Vec::new() };
+        let (mut database, history) = initial(level);
+        let mut schedule = Self { steps: Vec::new(), has_race: false, history, committed: Vec::new() };
         let mut open: [Vec<(Statement, String)>; 4] = Default::default();
         let mut last_sent = [const { Statement::Commit }; 4];
         while !programs[0].is_empty() {
@@ -93,8 +94,9 @@ impl Schedule {
                 != TransactionStatus::Active;
             schedule.has_race |= has_ended && matches!(blockers[..], [one, other] if one == other);
 
+            schedule.history.record(sender, &last_sent[usize::from(sender)], &completions);
             schedule.steps.push((sender, text, show_completions(sender, &completions)));
-            for Completion { connection, result } in completions {
+            for Completion { connection, result, .. } in completions {
                 let index = usize::from(connection);
                 schedule.record(&mut open[index], &last_sent[index], &result);
             }
@@ -145,7 +147,7 @@ impl Schedule {
         }
 
         let (transactions, reads) = self.committed.split_at(self.committed.len() - 2);
-        has_order(&initial(IsolationLevel::ReadCommitted), transactions, &reads.concat())
+        has_order(&initial(IsolationLevel::ReadCommitted).0, transactions, &reads.concat())
     }
 }
 
@@ -172,14 +174,4 @@ fn the_engine_agrees_with_postgresql_s_recorded_results() {
             );
         }
     }
-}
-
-#[test]
-fn only_serializable_commits_nothing_but_serializable_histories() {
-    let anomalies = |level| {
-        (0..testkit::pick_by_test_depth(300, 5_000))
-            .filter(|seed| !Schedule::random(level, *seed).is_serializable())
-            .count()
-    };
-    assert_eq!(IsolationLevel::ALL.map(|level| anomalies(level) > 0), [true, true, false]);
 }

@@ -1,7 +1,6 @@
 //! Single statements and scripts: their results, and their refusals.
 
 use super::*;
-use sql::syntax::Statement;
 
 pub(super) const SETUP: &str =
     "create table item (id int primary key, name text unique, sold boolean not null, price bigint);

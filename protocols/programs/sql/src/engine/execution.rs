@@ -1,13 +1,14 @@
 //! Runs a query row by row. It can stop at any row to wait for another transaction, and keeps the locks that it already has.
 
-use super::Reply;
-use super::storage::{Storage, TransactionId, TransactionStatus, Version};
+use super::Answer;
+use super::storage::{Storage, TransactionId, Version};
+use crate::observation::{Reply, RowAccess, RowVersion};
 use crate::syntax::{Action, Column, Expression, IsolationLevel, Name, Query, Schema, Scope, assign};
 use crate::{Row, SqlError, SqlState, Value};
 use std::sync::Arc;
 
 pub(super) enum Progress {
-    Done(Reply),
+    Done(Answer),
     /// The query must wait until this transaction has ended.
     Blocked(TransactionId),
 }
@@ -20,8 +21,7 @@ pub(super) struct Execution {
     schema: Arc<Schema>,
     /// What remains to be done, with the next task last.
     tasks: Vec<Task>,
-    /// The rows that have been selected, or that have been inserted, updated or deleted.
-    rows: Vec<Row>,
+    accesses: Vec<RowAccess>,
 }
 
 /// Each task has the index of a version, except for `Insert`.
@@ -55,12 +55,20 @@ impl Execution {
             _ => {
                 storage.check_scan(transaction, table)?;
                 let versions = (0..).zip(&storage.tables[table as usize].versions);
-                let visible = versions.filter(|(_, version)| storage.is_visible(transaction, version));
+                let is_dirty = storage.potholes.dirty_reads
+                    && matches!(query.action, Action::Select { for_update: false, .. });
+                let visible = versions.filter(|(_, version)| {
+                    if is_dirty {
+                        storage.is_latest(version)
+                    } else {
+                        storage.is_visible(transaction, version)
+                    }
+                });
                 visible.map(|(index, _)| Task::Examine(index)).collect()
             }
         };
         tasks.reverse();
-        Ok(Self { transaction, query: query.clone(), table, schema, tasks, rows: Vec::new() })
+        Ok(Self { transaction, query: query.clone(), table, schema, tasks, accesses: Vec::new() })
     }
 
     pub fn proceed(&mut self, storage: &mut Storage) -> Result<Progress, SqlError> {
@@ -77,7 +85,7 @@ impl Execution {
                 return Ok(Progress::Blocked(holder));
             }
         }
-        self.reply().map(Progress::Done)
+        Ok(Progress::Done((self.reply()?, std::mem::take(&mut self.accesses))))
     }
 
     fn columns(&self) -> &[Column] {
@@ -109,7 +117,7 @@ impl Execution {
         }
 
         if matches!(self.query.action, Action::Select { for_update: false, .. }) {
-            self.rows.push(row.clone());
+            self.record(storage, Some(index), None);
         } else {
             // PostgreSQL computes the new row before it waits for the lock, so an error in that comes first.
             self.updated(row)?;
@@ -135,7 +143,8 @@ impl Execution {
 
         // The row has changed since the snapshot. Read committed follows it to its newest version, and the other levels give up.
         if deleter.is_some_and(|deleter| storage.commit_time(deleter).is_some()) {
-            if storage.transaction(self.transaction).level != IsolationLevel::ReadCommitted {
+            let level = storage.transaction(self.transaction).level;
+            if level != IsolationLevel::ReadCommitted && !storage.potholes.overwrite_concurrent_updates {
                 let change = if successor.is_some() { "update" } else { "delete" };
                 return Err(SqlState::SerializationFailure
                     .error(format!("could not serialize access due to concurrent {change}")));
@@ -147,25 +156,26 @@ impl Execution {
         // The lock stays even if the row no longer matches.
         self.version_mut(storage, index).locker = Some(self.transaction);
         if !rechecks || self.matches(&row)? {
-            self.change(storage, index, &row)?;
-            self.rows.push(row);
+            let successor = self.change(storage, index, &row)?;
+            self.record(storage, Some(index), successor);
         }
         Ok(None)
     }
 
-    /// Updates or deletes a version that has been locked.
-    fn change(&mut self, storage: &mut Storage, index: u32, row: &[Value]) -> Result<(), SqlError> {
+    /// Updates or deletes a version that has been locked. Returns the version that replaces it.
+    fn change(&mut self, storage: &mut Storage, index: u32, row: &[Value]) -> Result<Option<u32>, SqlError> {
         if matches!(self.query.action, Action::Select { .. }) {
-            return Ok(());
+            return Ok(None);
         }
         let new_row = self.updated(row)?;
-        storage.check_write(self.transaction, self.table)?;
+        storage.check_write(self.transaction, self.table, false)?;
 
-        let successor = new_row.map(|values| self.append(storage, values));
+        let first_version = self.version(storage, index).row;
+        let successor = new_row.map(|values| self.append(storage, Some(first_version), values));
         let version = self.version_mut(storage, index);
         version.deleter = Some(self.transaction);
         version.successor = successor;
-        Ok(())
+        Ok(successor)
     }
 
     fn insert(&mut self, storage: &mut Storage, number: u32) -> Result<(), SqlError> {
@@ -175,16 +185,25 @@ impl Execution {
         let nulls = vec![Value::Null; self.columns().len()];
         let row = assign(self.columns(), &nulls, names.into_iter().zip(&rows[number as usize]))?;
 
-        storage.check_write(self.transaction, self.table)?;
-        self.rows.push(row.clone());
-        self.append(storage, row);
+        storage.check_write(self.transaction, self.table, true)?;
+        let index = self.append(storage, None, row);
+        self.record(storage, None, Some(index));
         Ok(())
     }
 
-    fn append(&mut self, storage: &mut Storage, values: Row) -> u32 {
+    fn record(&mut self, storage: &Storage, read: Option<u32>, written: Option<u32>) {
+        let describe = |number| RowVersion { number, values: self.version(storage, number).values.clone() };
+        let row = read.or(written).map_or(0, |index| self.version(storage, index).row);
+        let access = RowAccess { row, read: read.map(describe), written: written.map(describe) };
+        self.accesses.push(access);
+    }
+
+    /// `row` is `None` for a new row.
+    fn append(&mut self, storage: &mut Storage, row: Option<u32>, values: Row) -> u32 {
         let versions = &mut storage.tables[self.table as usize].versions;
         let index = versions.len() as u32;
         versions.push(Version {
+            row: row.unwrap_or(index),
             values,
             creator: self.transaction,
             deleter: None,
@@ -211,7 +230,6 @@ impl Execution {
                     && columns.all(|column| row[column] != Value::Null && row[column] == other.values[column])
             };
             for other in storage.tables[self.table as usize].versions.iter().filter(has_same_key) {
-                let is_effective = |id: TransactionId| storage.status(id) != TransactionStatus::Aborted;
                 if let Some(holder) = [Some(other.creator), other.deleter]
                     .into_iter()
                     .flatten()
@@ -219,7 +237,7 @@ impl Execution {
                 {
                     return Ok(Some(holder));
                 }
-                if is_effective(other.creator) && !other.deleter.is_some_and(is_effective) {
+                if storage.is_latest(other) {
                     storage.fail_if_doomed(self.transaction)?;
                     return Err(self.duplicate(key, &row));
                 }
@@ -242,11 +260,13 @@ impl Execution {
         ))
     }
 
-    fn reply(&mut self) -> Result<Reply, SqlError> {
-        let rows = std::mem::take(&mut self.rows);
+    fn reply(&self) -> Result<Reply, SqlError> {
         let Action::Select { outputs, .. } = &self.query.action else {
-            return Ok(Reply::Count(rows.len() as u32));
+            return Ok(Reply::Count(self.accesses.len() as u32));
         };
+        let rows = Vec::from_iter(
+            self.accesses.iter().filter_map(|access| Some(access.read.as_ref()?.values.clone())),
+        );
         let project = |row: &[Value]| {
             let scope = Scope { columns: self.columns(), row, group: &rows };
             outputs.iter().map(|output| output.evaluate(scope)).collect::<Result<Row, _>>()

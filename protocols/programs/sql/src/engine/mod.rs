@@ -8,32 +8,25 @@ mod storage;
 pub use storage::{Table, TransactionId, TransactionStatus, Version};
 
 use super::syntax::{IsolationLevel, Query, Schema, Statement};
-use super::{Row, SqlError, SqlState};
+use super::{SqlError, SqlState};
+use crate::observation::{Completion, ConnectionId, Reply, RowAccess};
 use execution::{Execution, Progress};
 use std::sync::Arc;
 use storage::Storage;
 
-/// A connection's number.
-pub type ConnectionId = u8;
-
-/// What a successful statement returns.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Reply {
-    Rows(Vec<Row>),
-    /// The number of rows that were inserted, updated or deleted.
-    Count(u32),
-    Committed,
-    /// This is also the reply to the COMMIT of a transaction that has failed.
-    RolledBack,
-    Done,
+/// Classic mistakes that can be planted in the engine. PostgreSQL has none of them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Potholes {
+    /// A plain SELECT sees the writes of transactions that have not committed.
+    pub dirty_reads: bool,
+    /// Above read committed, a write to a row that has changed since the snapshot goes ahead instead of failing.
+    pub overwrite_concurrent_updates: bool,
+    /// At serializable, an inserted row conflicts with no concurrent read, as if only existing rows could be locked.
+    pub untracked_inserts: bool,
 }
 
-/// The end of a statement.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Completion {
-    pub connection: ConnectionId,
-    pub result: Result<Reply, SqlError>,
-}
+/// A statement's reply, with the rows that it accessed.
+type Answer = (Reply, Vec<RowAccess>);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Session {
@@ -66,6 +59,10 @@ pub struct Database {
 impl Database {
     pub fn new(default_level: IsolationLevel) -> Self {
         Self { default_level, ..Self::default() }
+    }
+
+    pub fn set_potholes(&mut self, potholes: Potholes) {
+        self.storage.potholes = potholes;
     }
 
     /// The tables, with every version of their rows.
@@ -110,7 +107,7 @@ impl Database {
     }
 
     /// Returns `None` if the statement has to wait.
-    fn start(&mut self, connection: ConnectionId, statement: &Statement) -> Result<Option<Reply>, SqlError> {
+    fn start(&mut self, connection: ConnectionId, statement: &Statement) -> Result<Option<Answer>, SqlError> {
         let reply = match (*self.session(connection), statement) {
             (session, Statement::Commit | Statement::Rollback) => {
                 *self.session(connection) = Session::Idle;
@@ -135,7 +132,7 @@ impl Database {
             (session, Statement::CreateTable(schema)) => self.create_table(session, schema)?,
             (session, Statement::Query(query)) => return self.start_query(connection, session, query),
         };
-        Ok(Some(reply))
+        Ok(Some((reply, Vec::new())))
     }
 
     fn end(&mut self, session: Session, commits: bool) -> Result<Reply, SqlError> {
@@ -169,7 +166,7 @@ impl Database {
         connection: ConnectionId,
         session: Session,
         query: &Arc<Query>,
-    ) -> Result<Option<Reply>, SqlError> {
+    ) -> Result<Option<Answer>, SqlError> {
         let transaction = match session {
             Session::InTransaction(transaction) => transaction,
             _ => self.storage.begin(self.default_level),
@@ -184,7 +181,7 @@ impl Database {
         &mut self,
         connection: ConnectionId,
         mut execution: Execution,
-    ) -> Result<Option<Reply>, SqlError> {
+    ) -> Result<Option<Answer>, SqlError> {
         let transaction = execution.transaction;
         let result = match execution.proceed(&mut self.storage) {
             Ok(Progress::Blocked(holder)) if self.waits_for(holder, transaction) => {
@@ -194,10 +191,10 @@ impl Database {
                 self.waiters.push(Waiter { connection, execution, holder });
                 Ok(None)
             }
-            Ok(Progress::Done(reply)) if *self.session(connection) == Session::Idle => {
-                self.storage.commit(transaction).map(|()| Some(reply))
+            Ok(Progress::Done(answer)) if *self.session(connection) == Session::Idle => {
+                self.storage.commit(transaction).map(|()| Some(answer))
             }
-            Ok(Progress::Done(reply)) => Ok(Some(reply)),
+            Ok(Progress::Done(answer)) => Ok(Some(answer)),
             Err(error) => Err(error),
         };
         result.inspect_err(|_| self.storage.abort(transaction))
@@ -215,12 +212,15 @@ impl Database {
     }
 
     /// An error aborts the whole transaction, which releases its locks before the client rolls back.
-    fn complete(&mut self, connection: ConnectionId, result: Result<Reply, SqlError>) -> Completion {
+    fn complete(&mut self, connection: ConnectionId, result: Result<Answer, SqlError>) -> Completion {
         if let (Err(_), Session::InTransaction(transaction)) = (&result, *self.session(connection)) {
             self.storage.abort(transaction);
             *self.session(connection) = Session::Failed;
         }
-        Completion { connection, result }
+        match result {
+            Ok((reply, accesses)) => Completion { connection, result: Ok(reply), accesses },
+            Err(error) => Completion { connection, result: Err(error), accesses: Vec::new() },
+        }
     }
 
     fn resume_waiters(&mut self, completions: &mut Vec<Completion>) {

@@ -64,6 +64,12 @@ impl Storage {
         for index in 0..self.tables[table as usize].versions.len() {
             self.fail_if_doomed(reader)?;
             let version = &self.tables[table as usize].versions[index];
+            if self.potholes.untracked_inserts
+                && version.row == index as u32
+                && !self.sees(reader, version.creator)
+            {
+                continue;
+            }
             let missed =
                 if self.is_visible(reader, version) { version.deleter } else { Some(version.creator) };
             if let Some(writer) =
@@ -76,9 +82,14 @@ impl Storage {
     }
 
     /// Records that `writer` changes a table which concurrent transactions have scanned.
-    pub fn check_write(&mut self, writer: TransactionId, table: u32) -> Result<(), SqlError> {
+    pub fn check_write(
+        &mut self,
+        writer: TransactionId,
+        table: u32,
+        is_insert: bool,
+    ) -> Result<(), SqlError> {
         self.transaction_mut(writer).has_written = true;
-        if !self.is_serializable(writer) {
+        if !self.is_serializable(writer) || is_insert && self.potholes.untracked_inserts {
             return Ok(());
         }
         self.fail_if_doomed(writer)?;

@@ -1,6 +1,7 @@
 //! Row versions, transactions and snapshots. A write never changes a version's values: it marks that version as deleted, and appends
 //! another. A snapshot decides which versions a statement sees.
 
+use super::Potholes;
 use super::serializable::Conflicts;
 use crate::syntax::{IsolationLevel, Schema};
 use crate::{Row, SqlError, SqlState};
@@ -41,6 +42,8 @@ pub struct Table {
 
 #[derive(Clone, Debug)]
 pub struct Version {
+    /// The index of the row's first version.
+    pub row: u32,
     pub values: Row,
     /// PostgreSQL's `xmin`.
     pub creator: TransactionId,
@@ -60,6 +63,7 @@ pub(super) struct Storage {
     transactions: Vec<Transaction>,
     commits: Timestamp,
     pub conflicts: Conflicts,
+    pub potholes: Potholes,
 }
 
 impl Storage {
@@ -133,6 +137,15 @@ impl Storage {
     pub fn is_visible(&self, reader: TransactionId, version: &Version) -> bool {
         self.sees(reader, version.creator)
             && !version.deleter.is_some_and(|deleter| self.sees(reader, deleter))
+    }
+
+    /// Whether `version` is the newest of its row, among those of transactions that have not aborted.
+    pub fn is_latest(&self, version: &Version) -> bool {
+        self.has_effect(version.creator) && !version.deleter.is_some_and(|deleter| self.has_effect(deleter))
+    }
+
+    fn has_effect(&self, id: TransactionId) -> bool {
+        self.status(id) != TransactionStatus::Aborted
     }
 
     /// A transaction that cannot commit is aborted.
