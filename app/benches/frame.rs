@@ -8,7 +8,8 @@ mod support;
 
 use std::cell::{Cell, RefCell};
 
-use actions::Selection;
+use actions::command::MenuCommand;
+use actions::{Action, Selection};
 use divan::Bencher;
 use drawing::canvas::{self, Canvas};
 use drawing::plot::time_series::{self, TimeSeriesPanel};
@@ -312,35 +313,46 @@ fn whole_window_100000_arrows(bencher: Bencher<'_, '_>) {
 /// The whole window on each lab's default run, while it plays in real time from its tenth second.
 #[divan::bench(args = catalog::LABS.iter().map(|lab| lab.about().id), sample_count = 240, sample_size = 1)]
 fn playing(bencher: Bencher<'_, '_>, lab: &str) {
-    play_from(bencher, lab, Time::millis(10_000), None);
+    play(bencher, state_at(lab, Time::millis(10_000), &[]));
 }
 
-/// The same with the outcome of a short pause on screen, in a run that has lasted this many seconds.
+/// The same after this many seconds, with and without a short pause whose outcome is on screen. Here the state knows that it is
+/// playing, which makes it build the cluster's view once more in each frame, so compare the two by their difference.
 #[divan::bench(consts = [10, 100], args = ["raft", "sharding", "scale"], sample_count = 240, sample_size = 1)]
 fn playing_after_a_fault<const SECONDS: u64>(bencher: Bencher<'_, '_>, lab: &str) {
-    play_from(bencher, lab, Time::millis(1_000 * SECONDS), Some("2s pause n2 for 1s"));
+    let mut state = state_at(lab, Time::millis(1_000 * SECONDS), &["2s pause n2 for 1s"]);
+    state.apply_action(Action::ShowOutcome);
+    play(bencher, started(state));
 }
 
-fn play_from(bencher: Bencher<'_, '_>, lab: &str, mut now: Time, fault: Option<&str>) {
-    let Some(mut run) = catalog::lab(lab).map(Run::new) else { return };
+#[divan::bench(consts = [10, 100], args = ["raft", "sharding", "scale"], sample_count = 240, sample_size = 1)]
+fn playing_without_a_fault<const SECONDS: u64>(bencher: Bencher<'_, '_>, lab: &str) {
+    play(bencher, started(state_at(lab, Time::millis(1_000 * SECONDS), &[])));
+}
+
+fn state_at(lab: &str, now: Time, commands: &[&str]) -> State {
+    let mut run = Run::new(catalog::lab(lab).expect("the lab exists"));
     run.end = run.end.max(now + sim::Span::secs(20));
-    run.commands.extend(fault.and_then(|text| sim::command::parse_timed_command(text).ok()));
+    run.commands.extend(commands.iter().filter_map(|text| sim::command::parse_timed_command(text).ok()));
 
     let mut saved = SavedState::default();
     saved.layout.first = false;
     saved.layout.reveal_all_panels();
     let mut state = State::new(Playback::new(run), saved);
     state.playback.jump_to(RunPosition::end_of(now));
-    if fault.is_some() {
-        state.apply_action(actions::Action::ShowOutcome);
-        state.run_frames_until_idle();
-    }
+    state
+}
 
-    // The state must know that the run is playing, but only this benchmark moves it.
+/// Presses Play at a speed of zero, so that only the benchmark moves the run.
+fn started(mut state: State) -> State {
+    state.run_frames_until_idle();
     state.pace.factor = 0.0;
-    if fault.is_some() {
-        state.apply_action(actions::Action::Menu(actions::command::MenuCommand::Play));
-    }
+    state.apply_action(Action::Menu(MenuCommand::Play));
+    state
+}
+
+fn play(bencher: Bencher<'_, '_>, state: State) {
+    let mut now = state.playback.shown_moment().at;
     let mut app = App::from_state(state);
     frames(bencher, |ui| {
         now += sim::Span::micros(16_667);

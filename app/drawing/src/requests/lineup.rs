@@ -19,6 +19,8 @@ const WAIT_WIDTH: f32 = 90.0;
 const VERDICT_WIDTH: f32 = 170.0;
 const HEADER_HEIGHT: f32 = 24.0;
 const LINE_HEIGHT: f32 = 20.0;
+/// A client's row grows to this height if the figure has room.
+const MAX_CLIENT_HEIGHT: f32 = 30.0;
 
 /// A row that is ready, one that cannot be run and why, or `None` while it is being computed.
 pub type RowResult<'a> = Option<&'a Result<LineupRow, String>>;
@@ -36,16 +38,30 @@ struct Columns {
     wait: Rangef,
     verdict: Rangef,
     is_stacked: bool,
+    client_height: f32,
 }
 
 impl Columns {
-    fn new(across: Rangef) -> Self {
+    fn new(room: Rect, systems: usize) -> Self {
+        let across = room.x_range();
         let is_stacked = across.span() < MIN_WIDTH_FOR_COLUMNS;
         let verdict = Rangef::new(across.max - VERDICT_WIDTH.min(across.span() * 0.45), across.max);
         if is_stacked {
             let name = Rangef::new(across.min, verdict.min - spacing::STANDARD_GAP);
-            return Self { name, requests: across, wait: name, verdict, is_stacked };
+            return Self {
+                name,
+                requests: across,
+                wait: name,
+                verdict,
+                is_stacked,
+                client_height: ROW_HEIGHT,
+            };
         }
+
+        // Most systems have three clients, and the margins are worth a fourth.
+        let client_height = ((room.height() - HEADER_HEIGHT) / (4 * systems.max(1)) as f32)
+            .clamp(ROW_HEIGHT, MAX_CLIENT_HEIGHT)
+            .floor();
 
         let name = Rangef::new(across.min, across.min + NAME_WIDTH);
         let wait = Rangef::new(verdict.min - WAIT_WIDTH - spacing::WIDE_GAP, verdict.min - spacing::WIDE_GAP);
@@ -55,6 +71,7 @@ impl Columns {
             wait,
             verdict,
             is_stacked,
+            client_height,
         }
     }
 
@@ -74,12 +91,12 @@ impl LineupView {
         &mut self,
         ui: &mut Ui,
         fault: SharedFault,
-        rows: impl Iterator<Item = (&'a System, RowResult<'a>)>,
+        rows: impl ExactSizeIterator<Item = (&'a System, RowResult<'a>)>,
         opens_runs: bool,
         actions: &mut Vec<Action>,
     ) {
         ui.spacing_mut().item_spacing.y = 0.0;
-        let columns = Columns::new(ui.available_rect_before_wrap().x_range());
+        let columns = Columns::new(ui.available_rect_before_wrap(), rows.len());
         show_header(ui, &columns, fault);
 
         for (index, (system, result)) in rows.enumerate() {
@@ -120,7 +137,7 @@ fn show_header(ui: &mut Ui, columns: &Columns, fault: SharedFault) {
 fn describe_settings(system: &System, row: &LineupRow) -> String {
     match system.settings.is_empty() {
         true => row.run.lab().about().subtitle.to_owned(),
-        false => row.run.parameters.non_default_assignments().join(", "),
+        false => system.settings.join(", "),
     }
 }
 
@@ -134,7 +151,7 @@ fn show_row(
 ) {
     let palette = theme::palette(ui);
     let clients = usize::from(row.run.lab().population(&row.run.parameters).clients);
-    let strip_height = row_count(clients) as f32 * ROW_HEIGHT;
+    let strip_height = row_count(clients) as f32 * columns.client_height;
     let above = if columns.is_stacked { 2.0 * LINE_HEIGHT } else { 0.0 };
     let height = (above + strip_height).max(2.5 * LINE_HEIGHT) + 2.0 * spacing::STANDARD_GAP;
 

@@ -43,10 +43,12 @@ impl FaultReport {
         self.outcomes.episodes.iter().any(|outcome| outcome.impact.disruption.is_some())
     }
 
-    /// The lines to print. The steps are left out if a failure's story has told them.
+    /// The lines to print. After a failure's story, they say only how the faults held up requests.
     pub fn format(&self, has_story: bool) -> Vec<String> {
         let mut lines = Vec::new();
-        for outcome in &self.outcomes.episodes {
+        for outcome in
+            self.outcomes.episodes.iter().filter(|outcome| !has_story || outcome.impact.disruption.is_some())
+        {
             let what = if outcome.faults == 1 { "fault at" } else { "faults from" };
             lines.push(format!("What the {what} {} did", outcome.impact.from));
             lines.extend(wrap("  ", &outcome.headline));

@@ -7,7 +7,7 @@ use run::story::outcome::{
     Baseline, Consistency, NearMiss, NearMissResult, NearMissSearch, Observed, Outcome, Outcomes,
     RequestStatus, Service, ServiceState, Twin, first_fault, format_wait, narrate_request,
 };
-use run::{ParsedRun, Run};
+use run::{ParsedRun, Playback, Run};
 use sim::trace::timeline_data::OperationRecord;
 use sim::{EventId, RunPosition, Time, Trace};
 
@@ -21,6 +21,8 @@ const TWIN_EVENTS_PER_FRAME: u64 = 8_000;
 /// While the run plays, its outcome is told afresh after this many frames, and one more for every [`REQUESTS_PER_FRAME`] requests.
 const MIN_FRAMES_BETWEEN_UPDATES: usize = 8;
 const REQUESTS_PER_FRAME: usize = 500;
+/// Updates are this many times rarer once the faults and their effects are over.
+const SETTLED_SLOWDOWN: usize = 8;
 
 #[derive(Default)]
 pub(crate) struct OutcomeState {
@@ -52,6 +54,16 @@ struct NearMissProgress {
     from: Time,
     search: NearMissSearch,
     lesson: Option<&'static Lesson>,
+}
+
+impl OutcomeState {
+    /// Whether the period that the outcome is about has ended, with no command or violation since.
+    fn is_settled(&self, playback: &Playback) -> bool {
+        let Some((told_at, told)) = &self.told else { return false };
+        let has_ended = told.episodes.last().is_some_and(|outcome| outcome.impact.until < *told_at);
+        let has_new_command = playback.timeline().marks.last().is_some_and(|mark| mark.at > *told_at);
+        has_ended && !has_new_command && playback.harm().is_none_or(|harm| harm.at <= *told_at)
+    }
 }
 
 /// The second half of the verdict.
@@ -169,6 +181,7 @@ impl State {
         }
 
         let shown = playback.shown_moment();
+        let is_settled = state.is_settled(playback);
         let Some(twin) = state.twin.as_mut().filter(|_| playback.seek_target().is_none()) else {
             return false;
         };
@@ -177,7 +190,11 @@ impl State {
         }
 
         state.frames_since_update += 1;
-        let interval = MIN_FRAMES_BETWEEN_UPDATES + playback.timeline().operations.len() / REQUESTS_PER_FRAME;
+        let mut interval =
+            MIN_FRAMES_BETWEEN_UPDATES + playback.timeline().operations.len() / REQUESTS_PER_FRAME;
+        if is_settled {
+            interval *= SETTLED_SLOWDOWN;
+        }
         if self.pace.is_playing() && state.inputs.is_some() && state.frames_since_update < interval {
             return false;
         }

@@ -183,7 +183,20 @@ fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<Acti
     if !state.is_headline_shown() {
         return;
     }
-    let headline = state.verdict_headline();
+    let mut headline = state.verdict_headline();
+    // There is room for only one half of the verdict, which is then worded as it is beside the requests.
+    if headline.about == HeadlineSubject::Unavailability
+        && let Some(service) = state
+            .service_headline()
+            .filter(|service| state.has_split_verdict() && service.verdict == Verdict::Degraded)
+    {
+        headline = VerdictHeadline {
+            verdict: service.verdict,
+            words: service.words,
+            short: service.short.to_owned(),
+            ..headline
+        };
+    }
     let (title, beside) = match &state.lesson {
         Some(course) => (course.lesson().title.as_str(), STEP_COUNTER_WIDTH),
         None => (bar_title(state), 0.0),
@@ -197,7 +210,9 @@ fn show_compact_verdict_badge(ui: &mut Ui, state: &State, actions: &mut Vec<Acti
         Verdict::Violated => "Violated",
         Verdict::Holds => "OK",
         Verdict::NotGuaranteed => "Anomaly",
-        Verdict::Undecided if headline.about == HeadlineSubject::Unavailability => "Unavailable",
+        Verdict::Undecided | Verdict::Degraded if headline.about == HeadlineSubject::Unavailability => {
+            "Unavailable"
+        }
         Verdict::Undecided | Verdict::Degraded => headline.status_badge_text(),
     };
     let all = [headline.words.as_str(), &headline.short, headline.status_badge_text(), shortest];

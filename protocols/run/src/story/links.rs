@@ -517,7 +517,7 @@ pub(super) async fn add_links(
         }
     }
     add_timeout(narrator, &clues, beats);
-    add_named_actors(narrator, &clues, beats);
+    add_named_actors(narrator, beats);
 }
 
 /// Tells the first time after a fault at which a node stops waiting for a client of the story, as when its lease expires.
@@ -546,18 +546,27 @@ fn add_timeout(narrator: &Narrator<'_>, clues: &[Clue<'_>], beats: &mut Vec<Beat
     beats.extend(reaction.map(Clue::to_beat));
 }
 
-/// Gives a step to each node that the violation names and that no step involves yet.
-fn add_named_actors(narrator: &Narrator<'_>, clues: &[Clue<'_>], beats: &mut Vec<Beat>) {
+/// Gives a step to each node that the violation names and that no step involves yet: its last fact about the same thing.
+fn add_named_actors(narrator: &Narrator<'_>, beats: &mut Vec<Beat>) {
     let failure = narrator.failure;
-    for node in failure.subjects_of_harm().filter_map(actor_of).filter(|actor| actor.is_node()) {
-        let acts_in =
-            |beat: &Beat| failure.trace.event(beat.event).is_some_and(|record| record.actor == Some(node));
-        if beats.iter().any(|beat| acts_in(beat) || beat.actors.contains(&node)) {
+    let Failure { trace, harm, .. } = failure;
+    let (actors, things): (Vec<_>, Vec<_>) =
+        failure.subjects_of_harm().partition(|subject| actor_of(subject).is_some());
+
+    for node in actors.into_iter().filter_map(actor_of).filter(|actor| actor.is_node()) {
+        let involves = |beat: &Beat| {
+            trace.event(beat.event).is_some_and(|record| record.actor == Some(node))
+                || !beat.faults.is_empty() && beat.actors.contains(&node)
+        };
+        if beats.iter().any(involves) {
             continue;
         }
 
-        let own = clues.iter().filter(|clue| clue.actor == node && narrator.topic.is_central(&clue.subjects));
-        beats.extend(own.min_by_key(|clue| Reverse(clue.score)).map(Clue::to_beat));
+        let facts = trace.facts.range(..trace.facts.first_fact_index_from_event(EventId(harm.event.0 + 1)));
+        let mut own =
+            facts.rev().take(MAX_FACTS_READ).filter(|fact| fact.actor == node && !fact.is_from_kernel());
+        let last = own.find(|fact| fact.subjects().iter().any(|subject| things.contains(&subject)));
+        beats.extend(last.map(|fact| Beat::of_fact(&fact, Purpose::Link)));
     }
 }
 

@@ -450,7 +450,7 @@ impl<'a> Audit<'a> {
             _ if sentence.starts_with("Every request goes exactly as it does without") => {
                 Some(self.is_unchanged())
             }
-            _ if sentence.starts_with("No running node holds") => {
+            _ if sentence.ends_with("no running node holds them") => {
                 let mut states =
                     self.case.execution.trace().timeline.lanes.iter().filter_map(|lane| lane.bands.last());
                 Some(states.any(|band| !matches!(band.state, TimelineActorState::Role(_))))

@@ -13,7 +13,7 @@ const MAX_QUOTED_LINES: usize = 22;
 
 /// Each run in `learner_bugs`, the lines of which its story must quote one, and a fact that it must state. These are the faulty lines
 /// or, if the bug is an omission, the lines beside the gap. There are none if the story does not reach the faulty line.
-const LEARNER_BUGS: [(&str, &[u32], &str); 39] = [
+const LEARNER_BUGS: [(&str, &[u32], &str); 40] = [
     ("cursor-overshoots", &[25], "`pull{start: 4}` from n3"),
     ("decrement-merged-away", &[18], "`N[n2]` goes from `-5` to `0`"),
     ("epoch-not-compared", &[83], "rec[1] = 1 → False"),
@@ -39,6 +39,7 @@ const LEARNER_BUGS: [(&str, &[u32], &str); 39] = [
     ("request-handled-twice", &[], "a second time"),
     ("retry-after-timeout", &[34], "times out waiting for lin-kv c4 to answer `cas"),
     ("second-ack-raises", &[38], "`pending[1]` ("),
+    ("session-shared-behind-gateway", &[30], "a test skips the code that would use `102`"),
     ("sets-compared-by-size", &[22], "self.summary() = 1 → False"),
     ("timeout-is-permanent", &[18], "n5 times out waiting for n4"),
     ("timeout-taken-for-success", &[35], "`next` becomes `4`"),

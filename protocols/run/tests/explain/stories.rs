@@ -624,3 +624,19 @@ fn of_two_records_at_one_offset_the_confirmation_of_the_lost_one_is_blamed() {
     let crash = format!("{} crashes", strike.actors[0]);
     assert!(story.steps.iter().any(|step| step.at > strike.at && step.text.contains(&crash)), "{story:#?}");
 }
+
+#[test]
+fn a_node_that_the_headline_names_has_a_step() {
+    let story = tell(&gallery("abort-in-doubt"));
+    assert!(
+        story.headline.contains("participant n3 committed") && says(&story, "Participant n3 commits"),
+        "{story:#?}"
+    );
+}
+
+#[test]
+fn a_story_about_a_lock_tells_that_the_lease_expired_and_repeats_no_step() {
+    let story = tell(&gallery("etcd-lock"));
+    let texts = std::collections::BTreeSet::from_iter(story.steps.iter().map(|step| &step.text));
+    assert!(says(&story, "lease on the lock expires") && texts.len() == story.steps.len(), "{story:#?}");
+}

@@ -449,7 +449,10 @@ impl App {
                 views.chosen_figure = Some((state.occasion(), chosen));
                 ui.ctx().request_repaint();
             }
-            let has_chips = extras.has_chips && !extras.has_switch;
+            // The open run's faults have nothing to do with a figure that has runs of its own.
+            let has_chips = extras.has_chips
+                && !extras.has_switch
+                && !matches!(figure.content, FigureContent::Systems(_));
             let is_board = matches!(figure.content, FigureContent::Moves(_));
             let is_playable = !views.board.is_finished && !drawing::raster::is_export(ui.ctx());
             let invites_move = is_board && is_roomy(stage) && is_playable;
@@ -468,7 +471,8 @@ impl App {
         views.header_heights[index] = bottom - rect.top();
 
         // A phone's figure needs all the width that it can get.
-        let body = if is_roomy(stage) { inside } else { rect.shrink2(vec2(spacing::TIGHT_GAP, 0.0)) };
+        let has_margins = is_roomy(stage) || matches!(figure.content, FigureContent::Systems(_));
+        let body = if has_margins { inside } else { rect.shrink2(vec2(spacing::TIGHT_GAP, 0.0)) };
         let body = body.with_min_y(bottom.ceil()).with_max_y(rect.bottom() - spacing::TIGHT_GAP);
         if !body.is_positive() {
             return;

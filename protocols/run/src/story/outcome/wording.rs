@@ -130,7 +130,9 @@ impl Wording<'_> {
 
     pub fn details(&self, consistency: &Consistency) -> Vec<String> {
         let unavailable = self.observed.unavailable.filter(|_| self.episode.as_of == self.observed.now);
-        let mut sentences = Vec::from_iter(unavailable.map(|part| format!("No running node holds {part}.")));
+        let mut sentences = Vec::from_iter(
+            unavailable.map(|part| format!("{part} are unavailable, because no running node holds them.")),
+        );
         sentences.extend(self.extent());
         sentences.extend(self.compare_waits());
         sentences.extend(self.compare_counts());

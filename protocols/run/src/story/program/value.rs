@@ -76,12 +76,13 @@ impl<'a> Inquiry<'a> {
     pub(super) fn follow_lost_write(&mut self) -> Option<()> {
         let read =
             *self.requests.last().filter(|it| written_values(it).is_empty() && it.function != "txn")?;
-        let answer = self.responder(read)?;
+        let mut answer = self.responder(read)?;
         let is_write = |it: &&OperationRecord| it.is_ok() && written_values(it).len() == 1;
         let missed = find_missed_operation(&self.requests).filter(is_write);
         let (request, write, fate) = match missed.or_else(|| self.requests.iter().copied().rfind(is_write)) {
             Some(request) => {
                 let write = self.locate_value(request)?;
+                answer = self.behind_gateway(answer, &write).unwrap_or(answer);
                 let fate = self.fate_of(&write, answer);
                 (request, write, fate)
             }
@@ -104,6 +105,18 @@ impl<'a> Inquiry<'a> {
         self.note_fate(&write, &fate, answer);
         self.stranded = self.find_stranded(request, &write, &fate, answer);
         Some(())
+    }
+
+    /// If the call at `answer` only relays the response of the node that stored `write`, returns that node's call.
+    fn behind_gateway(&self, answer: usize, write: &Write) -> Option<usize> {
+        let (gateway, holder) = (self.call(answer).node, self.call(write.origin).node);
+        let server = self
+            .call(answer)
+            .cause
+            .filter(|index| self.call(*index).node == holder && *index > write.origin)?;
+        let stores_it =
+            |call: &Call| call.node == gateway && call.changes.iter().any(|change| write.is_gained(change));
+        (holder != gateway && holder.is_node() && !self.calls.all.iter().any(stores_it)).then_some(server)
     }
 
     /// If `write` reaches the node that makes the call at `answer`, finds the calls in which that node may have dropped it.
