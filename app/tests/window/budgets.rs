@@ -143,7 +143,8 @@ impl Audit {
 
         // A problem rewords the run's headline. Either form counts as a verdict.
         let state = self.window.state().state();
-        let headlines = [VerdictHeadline::for_consistency(&state.playback), state.verdict_headline()];
+        let mut headlines = vec![VerdictHeadline::for_consistency(&state.playback)];
+        headlines.extend((!state.has_split_verdict()).then(|| state.verdict_headline()));
         let is_verdict = |text: &str| {
             headlines.iter().any(|it| it.words == text || it.short == text) || text.ends_with(" hold")
         };

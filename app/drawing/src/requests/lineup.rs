@@ -19,8 +19,10 @@ const WAIT_WIDTH: f32 = 90.0;
 const VERDICT_WIDTH: f32 = 170.0;
 const HEADER_HEIGHT: f32 = 24.0;
 const LINE_HEIGHT: f32 = 20.0;
-/// A client's row grows to this height if the figure has room.
+/// A client's row takes the room that the figure has, within these limits.
+const MIN_CLIENT_HEIGHT: f32 = 7.0;
 const MAX_CLIENT_HEIGHT: f32 = 30.0;
+const SQUEEZED_MARGIN: f32 = 2.0;
 
 /// A row that is ready, one that cannot be run and why, or `None` while it is being computed.
 pub type RowResult<'a> = Option<&'a Result<LineupRow, String>>;
@@ -45,23 +47,19 @@ impl Columns {
     fn new(room: Rect, systems: usize) -> Self {
         let across = room.x_range();
         let is_stacked = across.span() < MIN_WIDTH_FOR_COLUMNS;
-        let verdict = Rangef::new(across.max - VERDICT_WIDTH.min(across.span() * 0.45), across.max);
+        let row_height = (room.height() - HEADER_HEIGHT) / systems.max(1) as f32;
         if is_stacked {
-            let name = Rangef::new(across.min, verdict.min - spacing::STANDARD_GAP);
-            return Self {
-                name,
-                requests: across,
-                wait: name,
-                verdict,
-                is_stacked,
-                client_height: ROW_HEIGHT,
-            };
+            // The rows are squeezed only if all of them then fit.
+            let fitting = ((row_height - 2.0 * (LINE_HEIGHT + SQUEEZED_MARGIN)) / 3.0).floor();
+            let client_height =
+                if fitting >= MIN_CLIENT_HEIGHT { fitting.min(ROW_HEIGHT) } else { ROW_HEIGHT };
+            let verdict = Rangef::new(across.min + across.span() * 0.38, across.max);
+            return Self { name: across, requests: across, wait: across, verdict, is_stacked, client_height };
         }
 
+        let verdict = Rangef::new(across.max - VERDICT_WIDTH, across.max);
         // Most systems have three clients, and the margins are worth a fourth.
-        let client_height = ((room.height() - HEADER_HEIGHT) / (4 * systems.max(1)) as f32)
-            .clamp(ROW_HEIGHT, MAX_CLIENT_HEIGHT)
-            .floor();
+        let client_height = (row_height / 4.0).clamp(ROW_HEIGHT, MAX_CLIENT_HEIGHT).floor();
 
         let name = Rangef::new(across.min, across.min + NAME_WIDTH);
         let wait = Rangef::new(verdict.min - WAIT_WIDTH - spacing::WIDE_GAP, verdict.min - spacing::WIDE_GAP);
@@ -153,7 +151,8 @@ fn show_row(
     let clients = usize::from(row.run.lab().population(&row.run.parameters).clients);
     let strip_height = row_count(clients) as f32 * columns.client_height;
     let above = if columns.is_stacked { 2.0 * LINE_HEIGHT } else { 0.0 };
-    let height = (above + strip_height).max(2.5 * LINE_HEIGHT) + 2.0 * spacing::STANDARD_GAP;
+    let margin = if columns.client_height < ROW_HEIGHT { SQUEEZED_MARGIN } else { spacing::STANDARD_GAP };
+    let height = (above + strip_height).max(2.5 * LINE_HEIGHT) + 2.0 * margin;
 
     let sense = if opens_run { Sense::click() } else { Sense::hover() };
     let (rect, response) = ui.allocate_exact_size(vec2(ui.available_width(), height), sense);
@@ -168,7 +167,7 @@ fn show_row(
     );
 
     let painter = ui.painter();
-    let inside = rect.shrink2(vec2(0.0, spacing::STANDARD_GAP));
+    let inside = rect.shrink2(vec2(0.0, margin));
     if opens_run {
         painter.rect_filled(rect, 0, widgets::hover_or_press_fill(ui, &response, palette.canvas));
         widgets::paint_focus_ring(ui, &response, rect, 0);
@@ -181,12 +180,13 @@ fn show_row(
     );
     painter.hline(rect.x_range(), rect.top(), theme::divider_stroke(ui));
 
+    let verdict_left = paint_result(ui, columns, inside, row);
     let name = layout_single_line(
         ui,
         title,
         theme::text_font(TextSize::Body, FontWeight::Semibold),
         palette.text,
-        columns.name.span(),
+        columns.name.span().min(verdict_left - spacing::TIGHT_GAP - inside.left()),
     );
     let style = (TextSize::Small, FontWeight::Regular);
     let lines = if columns.is_stacked { 1 } else { 2 };
@@ -194,7 +194,6 @@ fn show_row(
     let note = layout_limited_lines(ui, &settings, style, palette.soft, (note_width, lines));
     painter.galley(inside.min, name, palette.text);
     painter.galley(inside.min + vec2(0.0, LINE_HEIGHT), note, palette.soft);
-    paint_result(ui, columns, inside, row);
 
     let top = if columns.is_stacked { inside.top() + above } else { inside.center().y - strip_height / 2.0 };
     let area = Rect::from_x_y_ranges(columns.requests, top..=top + strip_height);
@@ -213,8 +212,8 @@ fn show_row(
     }
 }
 
-/// Paints the longest wait and the verdict.
-fn paint_result(ui: &Ui, columns: &Columns, inside: Rect, row: &LineupRow) {
+/// Paints the longest wait and the verdict. Returns where the verdict begins.
+fn paint_result(ui: &Ui, columns: &Columns, inside: Rect, row: &LineupRow) -> f32 {
     let palette = theme::palette(ui);
     let impact = &row.outcome.impact;
     let colour = if impact.disruption.is_some() { palette.degraded } else { palette.text };
@@ -256,4 +255,5 @@ fn paint_result(ui: &Ui, columns: &Columns, inside: Rect, row: &LineupRow) {
         text,
         colour,
     );
+    left
 }

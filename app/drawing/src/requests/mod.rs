@@ -132,7 +132,7 @@ impl RequestStrip {
         ui.painter().add(mesh);
     }
 
-    /// The status of each bar in the latest frame, for tests.
+    /// The status of each bar in the latest frame.
     pub fn statuses(&self) -> impl Iterator<Item = (Rect, RequestStatus)> {
         self.bars.iter().map(|(area, bar)| (*area, bar.status))
     }

@@ -2,7 +2,7 @@
 
 use eframe::egui::{Align2, Pos2, Rect, Ui, pos2};
 use run::pictures::scene::Mark;
-use run::story::outcome::Outcome;
+use run::story::outcome::{Outcome, RequestStatus};
 use sim::{OperationId, Time};
 
 use crate::requests::{ROW_HEIGHT, RequestStrip, Requests, row_count};
@@ -71,9 +71,8 @@ impl ClientStrips {
             );
         };
         let names = rows.requests.row_names();
-        (0u8..).zip(&names).for_each(|(row, name)| heading(row.into(), name, FontWeight::Regular));
         if is_wide {
-            heading(-1.25, "What clients saw", FontWeight::Semibold);
+            heading(-1.25, "Client requests", FontWeight::Semibold);
         }
 
         let (own, below) = rect.split_top_bottom_at_y(rect.bottom() - ROW_HEIGHT);
@@ -85,7 +84,14 @@ impl ClientStrips {
             );
             self.twin.show_faintly(ui, below.with_min_y(below.top() + 3.0), Time::ZERO..end, twin);
         }
-        self.requests.show(ui, own, Time::ZERO..end, rows.requests)
+        let hovered = self.requests.show(ui, own, Time::ZERO..end, rows.requests);
+
+        // Where clients share the rows, the second needs no heading while it is empty.
+        let is_needless = names.len() < rows.requests.clients
+            && self.requests.statuses().all(|(_, status)| status < RequestStatus::Refused);
+        let headings = (0u8..).zip(&names).take(names.len() - usize::from(is_needless));
+        headings.for_each(|(row, name)| heading(row.into(), name, FontWeight::Regular));
+        hovered
     }
 }
 

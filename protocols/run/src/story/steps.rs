@@ -431,14 +431,21 @@ impl<'a> Narrator<'a> {
         ))
     }
 
-    /// If the step that violates an invariant reads like an earlier, harmless one, replaces it by what the invariant found.
+    /// If the step that violates an invariant reads like an earlier, harmless one, replaces it by what the invariant found. The
+    /// headline already says that, unless it is about a lost write.
     fn distinguish_violation(&self, beats: &mut [Beat]) {
         let harm = &self.failure.harm;
         let is_violation = |beat: &Beat| beat.event == harm.event && beat.purpose == Purpose::Evidence;
         let Some(index) = beats.iter().position(is_violation) else { return };
 
-        if beats[..index].iter().any(|earlier| earlier.clause == beats[index].clause) {
+        if beats[..index].iter().all(|earlier| earlier.clause != beats[index].clause) {
+            return;
+        }
+
+        if harm.lost_value.is_some() {
             opening_of(&harm.evidence).clone_into(&mut beats[index].clause);
+        } else {
+            beats[index].clause += ". This time, that violates the guarantee";
         }
     }
 

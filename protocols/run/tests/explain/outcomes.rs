@@ -458,9 +458,7 @@ impl<'a> Audit<'a> {
             _ if sentence.starts_with("The nodes sent only") => {
                 let kinds = |execution: &RunExecution, period: std::ops::RangeInclusive<Time>| {
                     let timeline = &execution.trace().timeline;
-                    let between_nodes =
-                        timeline.arrows.iter().filter(|arrow| arrow.from.is_node() && arrow.to.is_node());
-                    let sent = between_nodes.filter(|arrow| period.contains(&arrow.sent));
+                    let sent = timeline.arrows.iter().filter(|arrow| period.contains(&arrow.sent));
                     BTreeSet::from_iter(sent.map(|arrow| timeline.kinds[usize::from(arrow.kind)]))
                 };
                 let own = kinds(&self.case.execution, impact.from..=impact.until);

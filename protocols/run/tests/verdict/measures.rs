@@ -30,7 +30,7 @@ fn a_run_in_which_nothing_has_finished_has_no_percentages_or_latencies() {
         let values = execute_run(&scripted(lab.about().id, "", 1)).measures.0;
         for (measure, (id, value)) in lab.measures().iter().zip(values) {
             // Utilisation is a share of time, which does pass.
-            let needs_data = matches!(measure.unit, "%" | "ms") && id != "busy";
+            let needs_data = matches!(measure.unit, "%" | "ms") && id != "utilisation";
             assert!(!needs_data || value.is_nan(), "{}: {id} is {value}", lab.about().id);
         }
     }

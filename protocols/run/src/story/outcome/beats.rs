@@ -71,7 +71,8 @@ pub(super) fn collect(
                 Phase { trace, twin, events, runs_program }.add_reactions(count, &mut beats);
             }
         }
-        has_reaction = beats.iter().any(|beat| beat.purpose == Purpose::Link);
+        has_reaction = beats.iter().any(|beat| beat.purpose == Purpose::Link)
+            || trace.timeline.kinds.iter().any(|kind| !twin.timeline.kinds.contains(kind));
 
         // Without an election or the like, the lost messages are the story.
         if beats.iter().filter(|beat| beat.purpose == Purpose::Link && beat.event < repair).count()
@@ -263,8 +264,11 @@ fn describe_attempts(trace: &Trace, request: &OperationRecord) -> String {
     let Some((_, first)) = first.filter(|_| is_alone) else { return String::new() };
 
     let sent = trace.sent_between(request.invoked, end).take(MAX_MESSAGES_READ).map(|(_, arrow)| arrow);
-    let attempts =
-        sent.filter(|arrow| (arrow.from, arrow.kind) == (first.from, first.kind) && arrow.sent < end);
+    let attempts = sent.filter(|arrow| {
+        (arrow.from, arrow.kind) == (first.from, first.kind)
+            && arrow.sent_by >= request.invoked_by
+            && arrow.sent < end
+    });
     let mut events = Vec::from_iter(attempts.map(|arrow| arrow.sent_by));
     events.dedup();
     if events.len() > 1 { format!(". That took {} attempts", events.len()) } else { String::new() }
