@@ -2,6 +2,7 @@
 
 use actions::Action;
 use actions::verdict::Verdict;
+use actions::within::Within;
 use eframe::egui::{Align2, CursorIcon, Rangef, Rect, Role, Sense, Ui, pos2, vec2};
 use run::pictures::lineup::{FAULT_PERIOD, LineupRow, SHOWN_PERIOD, SharedFault, System};
 use run::story::outcome::{Consistency, format_wait};
@@ -59,7 +60,7 @@ impl Columns {
 
         let verdict = Rangef::new(across.max - VERDICT_WIDTH, across.max);
         // Most systems have three clients, and the margins are worth a fourth.
-        let client_height = (row_height / 4.0).clamp(ROW_HEIGHT, MAX_CLIENT_HEIGHT).floor();
+        let client_height = (row_height / 4.0).within(ROW_HEIGHT, MAX_CLIENT_HEIGHT).floor();
 
         let name = Rangef::new(across.min, across.min + NAME_WIDTH);
         let wait = Rangef::new(verdict.min - WAIT_WIDTH - spacing::WIDE_GAP, verdict.min - spacing::WIDE_GAP);

@@ -94,8 +94,7 @@ impl State {
             FigureContent::Systems(spec) => Some(spec),
             _ => None,
         });
-        let shown =
-            in_scene.chain(Some(&self.lineups.spec).filter(|_| self.shown_page() == Some(Page::OneFault)));
+        let shown = in_scene.chain((self.shown_page() == Some(Page::OneFault)).then_some(&self.lineups.spec));
         let mut wanted = shown.flat_map(|spec| spec.systems.iter().map(|system| (system, spec.fault)));
         let missing = wanted.find(|(system, fault)| self.lineups.row(system, *fault).is_none());
         let Some((system, fault)) = missing.filter(|_| crate::downloads::are_downloaded_texts_ready()) else {

@@ -81,7 +81,7 @@ impl App {
             // The cluster gives up the room for the requests, as far as it can, so that a node's card still fits the sheet.
             let sheet = self.bottom_sheet_height(ui, whole.height() + requests_height, areas);
             let excess = MIN_CLUSTER_HEIGHT_WITH_TIMELINE - (whole.height() - sheet);
-            let sheet = sheet - excess.clamp(0.0, requests_height);
+            let sheet = sheet - excess.within(0.0, requests_height);
             let time = if self.state.saved.layout.time && areas.has_timeline_pane {
                 let available_height = whole.height() - sheet - MIN_CLUSTER_HEIGHT_WITH_TIMELINE;
                 let all = timeline::min_height(self.state.playback.timeline());

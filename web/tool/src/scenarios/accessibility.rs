@@ -118,7 +118,7 @@ fn finishes_lessons_by_keyboard(env: &TestEnvironment<'_>) -> Result<()> {
     page.press_key("Enter", 0)?;
     page.press_key("x", 0)?;
     press(&page, &["Continue"])?;
-    wait_for_announcement(&page, "Step 2 of 7")?;
+    wait_for_announcement(&page, "Step 2 of 8")?;
     tab_to(&page, "n1 and another node both act as the leader")?;
     let group =
         format!("document.querySelector(`[role=radiogroup][aria-owns~=${{{FOCUSED}.id}}]`).ariaLabel");
@@ -133,6 +133,7 @@ fn finishes_lessons_by_keyboard(env: &TestEnvironment<'_>) -> Result<()> {
     )?;
     press(&page, &["The overwritten value", "Read from n1", "Continue"])?;
     press(&page, &["Wait for replies to heartbeats", "Continue", "Two followers"])?;
+    press(&page, &["Continue", "Its side has elected", "Confirm my prediction"])?;
     press(&page, &["Continue", "Hold the read", "Confirm my prediction"])?;
     wait_for_takeaway(&page)?;
 

@@ -8,10 +8,16 @@ use serde_json::{Value, json};
 use super::window::{current_leader, open_paused_lab, pause_playback};
 use super::{BrowserTestScenario, TestEnvironment, ensure};
 use crate::browser::EmulatedScreen;
-use crate::browser::page::{CTRL_MODIFIER, Page, Rect, SHIFT_MODIFIER, UI_RESPONSE_TIMEOUT};
+use crate::browser::page::{CTRL_MODIFIER, LOAD_TIMEOUT, Page, Rect, SHIFT_MODIFIER, UI_RESPONSE_TIMEOUT};
 use crate::error::Result;
 
-pub const SCENARIOS: [BrowserTestScenario; 10] = [
+pub const SCENARIOS: [BrowserTestScenario; 11] = [
+    BrowserTestScenario {
+        name: "outcome",
+        description: "a crashed leader has an outcome, and the same fault is tried on other systems",
+        chromium_flags: &[],
+        run: tells_outcome_of_fault,
+    },
     BrowserTestScenario {
         name: "why",
         description: "a lamp, a node and a message answer why, each step of the answer is a jump",
@@ -126,6 +132,7 @@ fn explains_why_node_is_leader(env: &TestEnvironment<'_>) -> Result<()> {
     env.save_screenshot(&page, "node")?;
     let before = simulated_time_ns(&page)?;
     let step = wait_for_accessible_name_containing(&page, " s after ", UI_RESPONSE_TIMEOUT)?;
+    page.scroll_to(step.as_str().unwrap_or_default())?;
     page.click_on(step.as_str().unwrap_or_default())?;
     page.wait_until_app_state_satisfies(&format!("s.moment.time_ns < {before}"))?;
     page.find_element("Why did this happen?")?;
@@ -139,6 +146,28 @@ fn explains_why_node_is_leader(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on(message.as_str().unwrap_or_default())?;
     page.click_on("Details")?;
     page.find_element("Why was this message sent?").map(drop)
+}
+
+fn tells_outcome_of_fault(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = open_paused_lab(env, EmulatedScreen::DESKTOP)?;
+    page.click_on(&format!("Node {}", current_leader(&page)?))?;
+    page.press_key("c", 0)?;
+    page.press_key("Escape", 0)?;
+    page.click_on("Play")?;
+    for words in ["No guarantee was violated", "becomes the leader of term"] {
+        wait_for_accessible_name_containing(&page, words, LOAD_TIMEOUT)?;
+    }
+    pause_playback(&page)?;
+    env.save_screenshot(&page, "outcome")?;
+
+    page.click_on("Try it on other systems")?;
+    wait_for_accessible_name_containing(&page, "CRDTs (", LOAD_TIMEOUT)?;
+    page.wait_until(
+        "location.hash.startsWith('#one-fault&fault=crash')",
+        UI_RESPONSE_TIMEOUT,
+        "the page's address",
+    )
+    .map(drop)
 }
 
 fn limits_view_to_one_node(env: &TestEnvironment<'_>) -> Result<()> {

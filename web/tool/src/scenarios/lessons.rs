@@ -170,6 +170,7 @@ fn completes_partitioned_leader_lesson(env: &TestEnvironment<'_>) -> Result<()> 
             ],
             &[LearnerAction::PressButton("Wait for replies to heartbeats")],
             &[LearnerAction::PressButton("Two followers")],
+            &[LearnerAction::ChooseAnswer("Its side has elected a new leader")],
             &[LearnerAction::ChooseAnswer("Hold the read, because it lacks a majority")],
         ],
     )?;

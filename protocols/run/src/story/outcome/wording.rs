@@ -251,7 +251,7 @@ impl Wording<'_> {
         );
         let who = match nodes.len() {
             0 => return None,
-            ..=MAX_LISTED => join_as_prose_list(&nodes),
+            1..=MAX_LISTED => join_as_prose_list(&nodes),
             count => format!("{count} different nodes"),
         };
         Some(format!("Meanwhile, {who} went on answering."))
