@@ -48,6 +48,7 @@ impl State {
             Action::ShowView(title) => {
                 self.leave_scene();
                 self.show_view(&title);
+                self.keep_shown_view();
             }
             Action::TogglePlot(id) => self.toggle_chart(&id),
             Action::OpenLab(id) => match catalog::lab(id) {

@@ -108,3 +108,23 @@ fn one_fault_in_many_systems_has_an_address_and_opens_each_run() {
     pass_until(&mut window, |state| state.page.is_none() && state.is_outcome_shown());
     assert!(window.state().state().playback.run().commands[0].to_string().contains("pause"));
 }
+
+#[test]
+fn a_lab_s_opening_figure_gives_way_to_the_first_outcome() {
+    for lab_id in ["raft", "paxos"] {
+        let mut state = lab();
+        state.apply_action(Action::OpenLab(lab_id));
+        state.playback.jump_to(RunPosition::end_of(Time::millis(1_000)));
+        state.apply_action(Action::Do(sim::command::parse_command("crash n1").unwrap()));
+        assert_eq!(state.active_view_id(), OUTCOME_TAB_ID, "{lab_id}");
+    }
+
+    let mut window = harness(DESK, State::restore(SavedState::default()));
+    pass(&mut window, 2);
+    window.get_by_label("Break something").click();
+    pass(&mut window, 3);
+    let state = window.state_mut().state_mut();
+    state.playback.jump_to(RunPosition::end_of(Time::millis(2_000)));
+    state.apply_action(Action::Do(sim::command::parse_command("crash n1").unwrap()));
+    assert_eq!(state.active_view_id(), OUTCOME_TAB_ID);
+}

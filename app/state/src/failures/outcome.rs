@@ -9,7 +9,7 @@ use run::story::outcome::{
 };
 use run::{ParsedRun, Playback, Run};
 use sim::trace::timeline_data::OperationRecord;
-use sim::{EventId, RunPosition, Time, Trace};
+use sim::{EventId, RunPosition, Time, TimedCommand, Trace};
 
 use super::headline::VerdictHeadline;
 use super::story::STORY_EVENTS_PER_FRAME;
@@ -95,9 +95,13 @@ impl State {
             .map(|twin| (twin.trace(), twin.reached()))
     }
 
-    /// Whether the run has an outcome, or will have one within a few frames.
+    /// Whether the run has an outcome, or will have one once it reaches its first fault.
     pub(crate) fn has_outcome_view(&self) -> bool {
-        let has_fault = || first_fault(self.playback.trace(), EventId(u64::MAX)).is_some();
+        let is_planned = |timed: &TimedCommand| !timed.disabled && timed.command.is_fault();
+        let has_fault = || {
+            self.playback.run().commands.iter().any(is_planned)
+                || first_fault(self.playback.trace(), EventId(u64::MAX)).is_some()
+        };
         self.follows_outcomes() && has_fault() && Twin::is_possible(self.playback.run())
     }
 
@@ -131,10 +135,15 @@ impl State {
         self.outcome.is_in_front &= self.outcome.has_chosen_view;
     }
 
-    /// Records that the learner has picked a view. Returns whether that is the outcome, which is never saved as a lab's view.
+    /// Records that the learner has picked the view that is shown, so that no later fault replaces it.
+    pub(crate) fn keep_shown_view(&mut self) {
+        self.outcome.has_chosen_view = true;
+    }
+
+    /// Records that a view is being shown. Returns whether that is the outcome, which is never saved as a lab's view.
     pub(crate) fn choose_outcome_or_picture(&mut self, view_id: &str) -> bool {
         self.outcome.is_in_front = view_id == OUTCOME_TAB_ID;
-        self.outcome.has_chosen_view = true;
+        self.outcome.has_chosen_view |= self.outcome.is_in_front;
         self.outcome.is_in_front
     }
 

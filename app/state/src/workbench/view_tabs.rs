@@ -153,6 +153,7 @@ impl State {
 
     /// Switches to the next tab, wrapping around after the last.
     pub(crate) fn show_next_view(&mut self) {
+        self.keep_shown_view();
         let tabs = self.view_tab_ids();
         let index = tabs.iter().position(|title| *title == self.active_view_id()).unwrap_or(0);
         match tabs.get((index + 1) % tabs.len().max(1)) {

@@ -153,11 +153,16 @@ fn tells_outcome_of_fault(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on(&format!("Node {}", current_leader(&page)?))?;
     page.press_key("c", 0)?;
     page.press_key("Escape", 0)?;
+    super::lessons::raise_playback_speed(&page)?;
     page.click_on("Play")?;
-    for words in ["No guarantee was violated", "becomes the leader of term"] {
-        wait_for_accessible_name_containing(&page, words, LOAD_TIMEOUT)?;
-    }
+    page.wait_until_app_state_satisfies("s.moment.time_ns > 4e9")?;
     pause_playback(&page)?;
+
+    let badge = wait_for_accessible_name_containing(&page, "Back to normal after", UI_RESPONSE_TIMEOUT)?;
+    page.click_on(badge.as_str().unwrap_or_default())?;
+    for words in ["No guarantee was violated", "becomes the leader of term"] {
+        wait_for_accessible_name_containing(&page, words, UI_RESPONSE_TIMEOUT)?;
+    }
     env.save_screenshot(&page, "outcome")?;
 
     page.click_on("Try it on other systems")?;

@@ -108,7 +108,7 @@ fn complete_lesson_steps(env: &TestEnvironment<'_>, page: &Page, steps: &[&[Lear
 }
 
 /// Raises the playback speed to keep the test short.
-fn raise_playback_speed(page: &Page) -> Result<()> {
+pub(super) fn raise_playback_speed(page: &Page) -> Result<()> {
     (0..4).try_for_each(|_| page.press_key(".", 0))
 }
 
