@@ -21,7 +21,7 @@ const TWIN_EVENTS_PER_FRAME: u64 = 8_000;
 /// While the run plays, its outcome is told afresh after this many frames, and one more for every [`REQUESTS_PER_FRAME`] requests.
 const MIN_FRAMES_BETWEEN_UPDATES: usize = 8;
 const REQUESTS_PER_FRAME: usize = 500;
-/// Updates are this many times rarer once the faults and their effects are over.
+/// Multiplies the interval between updates once the faults and their effects are over.
 const SETTLED_SLOWDOWN: usize = 8;
 
 #[derive(Default)]

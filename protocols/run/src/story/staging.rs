@@ -27,7 +27,7 @@ struct Selection {
     messages: Vec<MessageId>,
 }
 
-/// What a diagram has to show besides its steps.
+/// The requests and events that a story's diagram shows in addition to its steps.
 pub(super) struct Staging<'a> {
     pub trace: &'a Trace,
     /// The requests that the steps may be about.

@@ -52,7 +52,7 @@ fn finish(run: &Run) -> RunExecution {
     execution
 }
 
-/// The IDs of the guarantees that a run violates, offered or not.
+/// The IDs of the guarantees that a run violates, whether or not its settings offer them.
 fn violated(report: &RunReport) -> BTreeSet<String> {
     let claims = report.claims.iter().filter(|claim| claim.holds == Some(false));
     let invariants = report.invariants.iter().filter(|invariant| invariant.holds == Some(false));
@@ -336,6 +336,7 @@ impl<'a> Audit<'a> {
                 self.twin.is_empty() || longest(&self.own) <= longest(&self.twin) * 5 / 4 + 100 * MILLISECOND,
             );
         }
+
         let waiting = capture("{} has been waiting for {}", sentence);
         if let Some([who, wait]) = waiting.or(capture("{} have been waiting, for up to {}", sentence)) {
             return Some(is_about(who, wait, self.harmed_with(&[Fate::Open])));
@@ -346,6 +347,7 @@ impl<'a> Audit<'a> {
             let answered = [&[Fate::Served][..], &[Fate::Served, Fate::Refused]];
             return Some(answered.iter().any(|fates| is_about(who, wait, self.harmed_with(fates))));
         }
+
         if let Some([who, number]) = capture("{} got no result for {}", sentence) {
             return Some(counts(who, number, Fate::NoResult));
         }
@@ -398,6 +400,7 @@ impl<'a> Audit<'a> {
                     && is_duration(length, impact.until.0 - start),
             );
         }
+
         if let Some([named, others]) = capture("It hit {}, while {} others were served", sentence) {
             let keys = BTreeSet::from_iter(self.harmed.iter().map(|request| &*request.record.key));
             let served = BTreeSet::from_iter(meanwhile.map(|request| &*request.record.key));
@@ -405,6 +408,7 @@ impl<'a> Audit<'a> {
                 keys.iter().all(|key| named.contains(key)) || named == format!("{} keys", keys.len());
             return Some(is_named && served.difference(&keys).count() == leading_number(others));
         }
+
         if let Some([own, twin, _]) = capture("The longest wait was {}, against {} without {}", sentence) {
             return Some(is_duration(own, longest(&self.own)) && is_duration(twin, longest(&self.twin)));
         }
@@ -419,6 +423,7 @@ impl<'a> Audit<'a> {
                 self.twin.iter().filter(is_it).any(|twin| is_in_both(twin) && is_duration(wait, twin.wait)),
             );
         }
+
         if let Some([from, until, own, twin, _]) =
             capture("From {} to {}, {} served, against {} without {}", sentence)
         {
@@ -428,6 +433,7 @@ impl<'a> Audit<'a> {
         if let Some([twin, own]) = capture("Refusals rose from {} to {}", sentence) {
             return Some([own, twin].map(leading_number) == both(Fate::Refused));
         }
+
         if let Some([nodes]) = capture("Meanwhile, {} went on answering", sentence) {
             let answered = BTreeSet::from_iter(
                 self.own.iter().filter_map(|request| Some(request.record.answered_by?.to_string())),

@@ -27,11 +27,11 @@ pub(super) struct Execution {
 /// Each task has the index of a version, except for `Insert`.
 #[derive(Clone, Copy, Debug)]
 enum Task {
-    /// Tests a version that the snapshot sees.
+    /// Evaluates the WHERE clause on a visible version.
     Examine(u32),
-    /// Locks a version that has passed that test.
+    /// Locks a version that matches the WHERE clause.
     Lock(u32),
-    /// Locks the newest version of a row that has changed since the snapshot, and tests it again.
+    /// Locks the newest version of a row that has changed since the snapshot, and evaluates the WHERE clause again.
     Recheck(u32),
     /// Inserts the statement's row with this index.
     Insert(u32),

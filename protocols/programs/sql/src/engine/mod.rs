@@ -74,7 +74,7 @@ impl Database {
         self.storage.status(transaction)
     }
 
-    /// The transaction for which the statement of `connection` is waiting, if any.
+    /// The transaction that is blocking `connection`, if any.
     pub fn blocker(&self, connection: ConnectionId) -> Option<TransactionId> {
         self.waiters.iter().find(|waiter| waiter.connection == connection).map(|waiter| waiter.holder)
     }

@@ -146,7 +146,7 @@ impl Connection {
         None
     }
 
-    /// Whether the server has sent anything that has not been read.
+    /// Whether the socket has unread data.
     fn has_news(&mut self) -> bool {
         self.stream.get_ref().set_nonblocking(true).unwrap();
         let has_news = self.stream.fill_buf().is_ok();
