@@ -142,7 +142,7 @@ commands! {
     ToggleTheme: "theme", "Switch theme", "Switch between the dark and light themes", Window, Some(Icon::Theme);
     ShowPreferences: "settings", "Shortcuts and preferences", "See keyboard shortcuts, and change the theme, motion and text size", Window, Some(Icon::Gear);
     ShowWelcomeScreen: "first", "Welcome screen", "Return to the welcome screen", Window, None;
-    ShowRhaiReference: "reference", "Language reference: Python and Rhai",
+    ShowRhaiReference: "reference", "Language reference: Python, Rhai and SQL",
         "Open the reference for the programming languages in which you write your own protocol", Window, None;
 
     ToggleDebugger: "toggle_debugger", "Debugger", "Open or close the debugger, which shows every value, its history and the lines that ran", Debugging, None;

@@ -16,6 +16,8 @@ pub enum RunEdit {
     Commands(Vec<TimedCommand>),
     /// Changes a setting, written as `PARAM=VALUE`.
     Parameter(String),
+    /// Plays the run from its start, without its commands and with these settings changed.
+    RestartWith(Vec<String>),
     /// Replaces the program that the nodes run with this source code.
     Code(String),
     /// Changes the random seed.

@@ -51,7 +51,7 @@ impl ProblemKind {
             Self::Puzzle => {
                 "Cause a failure with as few commands as you can. Under “Be the network”, you deliver each message yourself."
             }
-            Self::FindTheBug => "Repair a Python program until it passes every trial.",
+            Self::FindTheBug => "Repair a Python program or an SQL script until it passes every test.",
             Self::Incident => {
                 "Diagnose an outage from its charts and logs, and keep it from happening again."
             }

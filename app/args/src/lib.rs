@@ -8,6 +8,7 @@ pub mod every_order;
 pub mod handout;
 pub mod hint;
 pub mod inspect;
+pub mod interleavings;
 mod node;
 pub mod project;
 mod version;
@@ -263,6 +264,9 @@ pub enum CliCommand {
     /// Check every order of messages, timers and faults for a few requests to a Python program.
     #[command(after_help = every_order::NOTES)]
     EveryOrder(every_order::EveryOrderArgs),
+    /// Try every interleaving of an SQL script's transactions, at each of PostgreSQL's isolation levels.
+    #[command(after_help = interleavings::NOTES)]
+    Interleavings(interleavings::InterleavingsArgs),
     /// Build a node from the Raft that you wrote for MIT 6.5840 or 6.824 (2020 to 2026).
     ///
     /// The node shows your Raft's state and checks the paper's rules. Your files are not changed. This needs Go 1.22 or later,

@@ -284,7 +284,7 @@ fn file_upload(source: String, bytes: Result<Vec<u8>, String>) -> Upload {
         return Upload::unopened(source, &reason);
     }
 
-    let is_code = ["py", "rhai", "wasm"].iter().any(|extension| has_extension(&source, extension));
+    let is_code = ["py", "rhai", "sql", "wasm"].iter().any(|extension| has_extension(&source, extension));
     let content = bytes.and_then(|bytes| match has_extension(&source, "wasm") {
         true => Ok(Content::Module(bytes.into())),
         false => lessons::format::text_decoding::decode_text_file(&bytes).map(Content::Text),

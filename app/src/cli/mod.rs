@@ -160,6 +160,7 @@ fn dispatch_command(command: CliCommand, out: &mut Console<'_>) -> Result<u8, Cl
         CliCommand::Test(args) => programs::test::run_test_command(&args, out),
         CliCommand::Hint(args) => programs::hint::run_hint_command(&args, out),
         CliCommand::EveryOrder(args) => programs::every_order::run_every_order_command(&args, out),
+        CliCommand::Interleavings(args) => programs::interleavings::run_interleavings_command(&args, out),
         CliCommand::Adapt(args) => programs::adapt::run_adapt_command(&args, out),
         CliCommand::Assignments { folder } => teaching::handout::write_ready_assignments(&folder, out),
         CliCommand::Variant { file, student } => teaching::handout::print_variant(&file, &student, out),

@@ -87,6 +87,7 @@ fn input_and_output_paths(command: &CliCommand) -> (Vec<&Path>, Vec<&Path>) {
         | CliCommand::Init(_)
         | CliCommand::Test(_)
         | CliCommand::Hint(_)
+        | CliCommand::Interleavings(_)
         | CliCommand::Adapt(_)
         | CliCommand::Assignments { .. }
         | CliCommand::Variant { .. }

@@ -165,7 +165,8 @@ impl State {
         // Longer files can only be histories.
         let text = if bytes.len() <= 2 * run::format::link::MAX_LINK_CHARS { text } else { String::new() };
         let is_run = run::format::text_format::has_run_header(&text);
-        let opened = if [".py", ".rhai"].iter().any(|ending| name.to_lowercase().ends_with(ending)) && !is_run
+        let opened = if [".py", ".rhai", ".sql"].iter().any(|ending| name.to_lowercase().ends_with(ending))
+            && !is_run
         {
             self.open_program_files(&[(name, bytes)])
         } else if is_zip_file(name) {

@@ -65,6 +65,11 @@ impl Run {
         is_same_lab(self.lab, other.lab)
     }
 
+    /// Whether the nodes run a program of the user's.
+    pub fn has_own_node_program(&self) -> bool {
+        self.parameters.code().is_some() && !self.lab().runs_sql()
+    }
+
     /// Whether the nodes run an external program, which makes each event far more expensive.
     pub fn has_external_program(&self) -> bool {
         self.parameters.code().is_some_and(sim::ProgramSource::is_external)

@@ -26,13 +26,14 @@ mod selection;
 mod state_view;
 mod still_panel;
 mod token_ring;
+mod transcript;
 
 use std::borrow::Cow;
 
 use actions::{Action, HandleDrag, OVERVIEW_TAB_ID, PictureId};
 use eframe::egui::{Pos2, Rect, Role, ScrollArea, Sense, Ui, UiBuilder, Vec2, WidgetInfo, vec2};
 use run::Playback;
-use sim::whiteboard::Panel;
+use sim::whiteboard::{Diagram, Panel};
 
 use crate::canvas::labels::LabelCache;
 use crate::theme;
@@ -88,7 +89,7 @@ pub fn shows_only_time(whiteboard: &sim::whiteboard::Whiteboard) -> bool {
 pub fn larger_picture_of(view: &sim::view::StatePanel, playback: &Playback) -> Option<usize> {
     let sim::view::StatePanelBody::Ring(_) = view.body else { return None };
     let mut panels = playback.overview_diagrams()?.panels.iter();
-    panels.position(|panel| matches!(panel.diagram, sim::whiteboard::Diagram::TokenRing(_)))
+    panels.position(|panel| matches!(panel.diagram, Diagram::TokenRing(_)))
 }
 
 /// The Overview tab, which shows a lab's whiteboard (its panels of diagrams) and caches the layout between frames.
@@ -112,6 +113,8 @@ pub struct OverviewTab {
     panels: Vec<LaidOutPanel>,
     /// The size of the whole laid-out whiteboard, in points. It may be taller than the tab.
     whiteboard_size: Vec2,
+    /// Whether the view scrolls down as the whiteboard grows.
+    follows_end: bool,
     freshness: Freshness,
     /// The presentation that the cached panels were laid out for.
     laid_out_presentation: Presentation,
@@ -169,10 +172,14 @@ impl OverviewTab {
                 menu.show(ui, head, "", &mut actions);
             }
             let mut inside = ui.new_child(UiBuilder::new().max_rect(body).id_salt("whiteboard"));
-            ScrollArea::vertical().min_scrolled_height(0.0).auto_shrink(false).show(&mut inside, |ui| {
-                let (area, _) = ui.allocate_exact_size(self.whiteboard_size, Sense::hover());
-                self.show_panels(ui, area.min, playback, &mut actions);
-            });
+            ScrollArea::vertical()
+                .min_scrolled_height(0.0)
+                .auto_shrink(false)
+                .stick_to_bottom(self.follows_end)
+                .show(&mut inside, |ui| {
+                    let (area, _) = ui.allocate_exact_size(self.whiteboard_size, Sense::hover());
+                    self.show_panels(ui, area.min, playback, &mut actions);
+                });
         }
         self.interaction.show_command_prompt(ui, playback, &mut actions);
         actions
@@ -197,7 +204,11 @@ impl OverviewTab {
         // While a run plays, a picture may shrink or lose its second panel, but never the reverse, so that it does not flicker.
         let is_continued = std::mem::replace(&mut self.shown_panel, first) == first && is_same_size;
         let max_zooms: Vec<f32> = self.panels.iter().filter(|_| is_continued).map(|it| it.zoom).collect();
-        if has_one_panel && (max_zooms.len() == 1 || !has_header) {
+        // A transcript is read together with its effects, however long it grows.
+        let is_transcript =
+            panels.first().is_some_and(|panel| matches!(panel.diagram, Diagram::Transcript(_)));
+        self.follows_end = is_transcript;
+        if has_one_panel && (max_zooms.len() == 1 && !is_transcript || !has_header) {
             panels.truncate(1);
         }
         // The header's menu has the title of the first panel.
@@ -212,7 +223,7 @@ impl OverviewTab {
                 panel_layout::lay_out_panels(ui, &mut self.label_cache, &panels, options, view_size);
             let fits = self.whiteboard_size.y <= view_size.y + 0.5
                 && (keeps_second || self.is_calm_within(view_size));
-            if !has_one_panel || panels.len() < 2 || fits {
+            if !has_one_panel || panels.len() < 2 || fits || is_transcript {
                 break;
             }
             panels.pop();

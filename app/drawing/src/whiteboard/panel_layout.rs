@@ -18,6 +18,7 @@ use super::diagram_painter::{self, DiagramPainter};
 use super::grips::Grip;
 use super::{
     DiagramSizeHint, brackets, chart, graph, grid, lanes, meters, nested_sets, outlines, pointer, token_ring,
+    transcript,
 };
 use crate::canvas::labels::LabelCache;
 use crate::plot::chart_painter::ChartPainter;
@@ -328,6 +329,9 @@ fn contents_size_hint(pen: &mut DiagramPainter<'_, '_>, diagram: &Diagram, width
         Diagram::Brackets(sets) => brackets::size_hint(sets),
         Diagram::Frames(all) => frames::size_hint(pen, all, width),
         Diagram::NestedSets(sets) => run::on_demand::call(|| nested_sets::size_hint(pen, sets, width)),
+        Diagram::Transcript(statements) => {
+            run::on_demand::call(|| transcript::size_hint(pen, statements, width))
+        }
         Diagram::Chart(_) => chart::CHART_SIZE_HINT,
     }
 }
@@ -354,6 +358,7 @@ fn draw_contents<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, diagram: &'a 
         Diagram::Brackets(sets) => run::on_demand::call(|| brackets::draw(pen, rect, sets)),
         Diagram::Frames(all) => frames::draw(pen, rect, all),
         Diagram::NestedSets(sets) => run::on_demand::call(|| nested_sets::draw(pen, rect, sets)),
+        Diagram::Transcript(statements) => run::on_demand::call(|| transcript::draw(pen, rect, statements)),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Hover and click handling for the items on a whiteboard.
 
-use actions::{Action, Selection};
+use actions::{Action, RunEdit, Selection};
 use eframe::egui::{
     CornerRadius, CursorIcon, Key, Popup, PopupCloseBehavior, Rect, Response, Role, Sense, StrokeKind,
     Tooltip, Ui, WidgetInfo,
@@ -10,6 +10,9 @@ use sim::whiteboard::{ClickAction, DiagramItem};
 
 use crate::theme;
 use crate::widgets;
+
+/// Wide enough for a short SQL statement, and narrow enough for a phone.
+const PROMPT_WIDTH: f32 = 330.0;
 
 /// The popup in which the user types the argument of a [`ClickAction::PromptForCommand`] command.
 struct CommandArgumentPrompt {
@@ -55,9 +58,7 @@ impl WhiteboardInteraction {
     ) {
         let item_rects =
             || item_rects.iter().map(|(rect, item)| (rect.translate(panel.rect.min.to_vec2()), item));
-        let is_button = |item: &DiagramItem| {
-            matches!(item.click_action, ClickAction::RunCommand(_) | ClickAction::PromptForCommand(_))
-        };
+        let is_button = |item: &DiagramItem| item.click_action.is_button();
         for (index, (rect, item)) in item_rects().filter(|(_, item)| is_button(item)).enumerate() {
             let button = ui.interact(rect, panel.id.with(index), Sense::click());
             let name = if item.tooltip.is_empty() { &item.text } else { &item.tooltip };
@@ -114,7 +115,10 @@ impl WhiteboardInteraction {
                     was_just_opened: true,
                 });
             }
-            _ => {}
+            ClickAction::RestartWith(assignments) => {
+                actions.push(Action::Edit(RunEdit::RestartWith(assignments.clone())))
+            }
+            ClickAction::Nothing => {}
         }
     }
 
@@ -129,7 +133,7 @@ impl WhiteboardInteraction {
         let popup =
             Popup::new(ui.scope_id().with("prompt"), ui.ctx().clone(), prompt.anchor_rect, ui.layer_id());
         popup.open_bool(&mut is_open).close_behavior(closes).show(|ui| {
-            ui.set_width(240.0);
+            ui.set_width(PROMPT_WIDTH);
             ui.label(theme::body_text(prompt.question.as_str()));
             let field =
                 widgets::text_field(ui, &mut prompt.typed_text, "Type, then press Enter", &prompt.question);

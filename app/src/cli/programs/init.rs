@@ -195,7 +195,7 @@ fn earlier_work(
     for entry in fs::read_dir(folder).map_err(|error| CliError::from_file_io(folder, error))? {
         let path = entry.map_err(|error| CliError::from_file_io(folder, error))?.path();
         let name = path.file_name().unwrap_or_default().to_string_lossy();
-        let is_program = name.ends_with(".py") || name.ends_with(".rhai");
+        let is_program = [".py", ".rhai", ".sql"].iter().any(|ending| name.ends_with(ending));
         if is_program && path.is_file() && !name.starts_with('.') && name != PYTHON_MODULE_FILE {
             own.push(read_file(&path)?);
         }

@@ -7,6 +7,7 @@ pub(crate) mod every_order;
 pub(crate) mod external;
 pub(crate) mod hint;
 pub(crate) mod init;
+pub(crate) mod interleavings;
 pub(crate) mod missing_module;
 pub(crate) mod node;
 pub(crate) mod test;

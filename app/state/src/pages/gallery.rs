@@ -64,6 +64,7 @@ const GALLERY_FILES: &[DownloadableText] = &[
     text_file!("gallery/lease-and-clock.txt"),
     text_file!("gallery/etcd-lock.txt"),
     text_file!("gallery/write-skew.txt"),
+    text_file!("gallery/sold-twice.txt"),
     text_file!("gallery/blind-retry.txt"),
     text_file!("gallery/causal-reverse.txt"),
     text_file!("gallery/abort-in-doubt.txt"),

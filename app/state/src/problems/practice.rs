@@ -223,7 +223,8 @@ mod tests {
             problems().iter().filter(|problem| problem.kind == ProblemKind::FindTheBug)
         {
             let [first, .., last] = &practice.clues[..] else { panic!("{id} needs graded clues") };
-            assert!(first.starts_with("In the debugger"), "{id}");
+            let runs_sql = assignment.given.as_ref().unwrap().run.lab().runs_sql();
+            assert!(runs_sql || first.starts_with("In the debugger"), "{id}");
             let number = last.split_once("line ").and_then(|(_, rest)| rest.split_once(',')?.0.parse().ok());
             let line: usize = number.unwrap_or_else(|| panic!("the last clue of {id} names no line"));
             let runs = [&assignment.given.as_ref().unwrap().run, &assignment.solution.as_ref().unwrap().run];

@@ -21,6 +21,9 @@ const LOOK_AHEAD_AFTER_FAILURE: sim::Span = sim::Span::secs(2);
 
 /// The language of the program that `run` runs.
 fn language_of(run: &Run) -> Language {
+    if run.lab().runs_sql() {
+        return Language::Sql;
+    }
     let text = run.parameters.code().map(ProgramSource::text).or(run.lab().code(&run.parameters));
     Language::of(text.unwrap_or_default())
 }
@@ -78,7 +81,7 @@ impl State {
             self.saved.latest_program_run(lab.about().id).filter(|run| run.parameters.code().is_some());
         saved.unwrap_or_else(|| {
             let mut run = crate::workbench::opening_figure::opening_run(lab);
-            if lab.code(&run.parameters).is_some() {
+            if lab.has_node_program(&run.parameters) {
                 _ = run.parameters.assign(&language_setting(self.saved.preferred_language()));
             }
             run
@@ -132,7 +135,10 @@ impl State {
         let language = self.program_language();
         self.inherit_program_origin(text);
         // Outside an exercise, each language has its own draft.
-        if self.exercise_id().is_some() || Language::detect(text).is_none_or(|new| new == language) {
+        if self.exercise_id().is_some()
+            || language == Language::Sql
+            || Language::detect(text).is_none_or(|new| new == language)
+        {
             self.replace_draft(text);
         }
         self.playback.set_program(is_own.then(|| ProgramSource::new(text)));
@@ -140,6 +146,9 @@ impl State {
             self.replace_draft(text);
         }
         self.save_program();
+        if language == Language::Sql {
+            return self.replay_script();
+        }
         if !self.assignment.as_ref().is_some_and(|open| open.is_repair()) {
             self.apply_alternatives_action(actions::WhatIfAnalysisAction::Compare(Some(before)));
         }
@@ -152,6 +161,14 @@ impl State {
             self.look_for_failure(until);
         } else if is_early && !is_network && !self.is_debugging() {
             // There is nothing to see this early in the run, so start playing.
+            self.pace.motion = PlaybackDirection::Forwards;
+        }
+    }
+
+    /// A script is over within seconds, so a new one plays from its start, unless the learner has been sending statements by hand.
+    fn replay_script(&mut self) {
+        if self.playback.run().commands.is_empty() {
+            self.playback.seek(RunPosition::end_of(Time::ZERO));
             self.pace.motion = PlaybackDirection::Forwards;
         }
     }

@@ -73,6 +73,9 @@ impl SavedState {
 impl State {
     /// The language of the running program or, in a lab without one, the language for new work.
     pub fn program_language(&self) -> Language {
+        if self.lab().runs_sql() {
+            return Language::Sql;
+        }
         self.program_text().and_then(Language::detect).unwrap_or_else(|| self.saved.preferred_language())
     }
 

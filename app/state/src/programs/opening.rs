@@ -123,13 +123,17 @@ impl State {
         Ok(())
     }
 
-    /// Runs a program that was written elsewhere, with the open assignment's supplied files. If the open lab takes no program,
+    /// Runs a program that was written elsewhere, with the open assignment's supplied files. If the open lab takes no such program,
     /// it first opens one that does.
     pub fn run_outside_program(&mut self, program: &str) -> Result<(), String> {
         let mut program = ProgramSource::new(program);
-        if self.program_text().is_none() {
-            let takes_programs =
-                |lab: &&&dyn sim::Lab| lab.code(&sim::Parameters::defaults(lab.parameters())).is_some();
+        let is_sql = Language::detect(program.text()) == Some(Language::Sql);
+        if self.program_text().is_none()
+            || self.lab().runs_sql() != is_sql && Language::detect(program.text()).is_some()
+        {
+            let takes_programs = |lab: &&&dyn sim::Lab| {
+                lab.code(&sim::Parameters::defaults(lab.parameters())).is_some() && lab.runs_sql() == is_sql
+            };
             self.open_lab(
                 *catalog::labs().iter().find(takes_programs).ok_or("none of the labs can run a program")?,
             );

@@ -73,7 +73,7 @@ fn resembles_progress_file(name: &str, bytes: &[u8]) -> bool {
     let outline: String = start.chars().filter(|c| c.is_ascii_alphabetic() || "{:".contains(*c)).collect();
     // A formatter may have sorted the keys.
     let has_header = ["{potholes:progress", "{fieldguide:"].iter().any(|header| outline.contains(header));
-    let may_quote_header = [".md", ".py", ".rhai"].iter().any(|ending| name.ends_with(ending));
+    let may_quote_header = [".md", ".py", ".rhai", ".sql"].iter().any(|ending| name.ends_with(ending));
     // A copy or a second download has a longer name.
     name.contains(FILE_NAME.trim_end_matches(".json")) || has_header && !may_quote_header
 }

@@ -61,6 +61,7 @@ impl State {
             self.select(Selection::None);
         }
         let is_fault = command.is_fault() && !delivers;
+        let is_statement = self.lab().runs_sql() && matches!(command, Command::LabCommand { .. });
         match self.playback.issue_command_rounded(command, max_rounding) {
             Ok(acted) => {
                 if is_fault {
@@ -87,6 +88,9 @@ impl State {
                     let before = self.playback.view().events;
                     self.playback.advance_to(acted.at.at);
                     self.pause_at_violation(before);
+                }
+                if is_statement && self.lesson.is_none() {
+                    self.show_response_to_statement(acted.at.at);
                 }
                 self.warn_of_broken_puzzle_rule();
                 self.check_lesson_goal();
@@ -163,6 +167,35 @@ impl State {
         });
     }
 
+    /// As at a terminal, a statement gets its response at once, even if the run is paused.
+    fn show_response_to_statement(&mut self, sent: sim::Time) {
+        let round_trip = self.playback.parameters().get_span("latency_max") * 2;
+        let answered = sent + round_trip + sim::Span::millis(30);
+        if answered > self.playback.run().end {
+            self.playback.set_end_time(answered);
+        }
+
+        let before = self.playback.view().events;
+        self.playback.advance_to(answered);
+        self.pause_at_violation(before);
+    }
+
+    fn restart_with(&mut self, assignments: &[String]) {
+        let mut run = self.playback.run().clone();
+        run.commands.clear();
+        if let Err(error) =
+            assignments.iter().try_for_each(|assignment| run.parameters.assign(assignment).map(drop))
+        {
+            return self.toasts.show_message(error.to_string());
+        }
+
+        self.playback.open_on_new_branch(run, RunPosition::end_of(sim::Time::ZERO), &assignments.join(" "));
+        self.pace.motion = crate::workbench::playback_speed::PlaybackDirection::Forwards;
+        if self.lesson.is_none() {
+            self.show_default_figure();
+        }
+    }
+
     pub(crate) fn apply_run_edit(&mut self, edit: RunEdit) {
         let shown = self.playback.shown_moment();
         self.fix_given_commands();
@@ -182,6 +215,7 @@ impl State {
                     return self.toasts.show_message(error.to_string());
                 }
             }
+            RunEdit::RestartWith(assignments) => self.restart_with(&assignments),
             RunEdit::Code(text) => self.run_program(&text),
             RunEdit::Seed(seed) => {
                 self.playback.set_seed(seed.min(run::run::SEED_UPPER_BOUND - 1));

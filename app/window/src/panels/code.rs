@@ -14,7 +14,7 @@ mod typeahead;
 use actions::icon::Icon;
 use actions::text_format::format_count_with_noun;
 use actions::verdict::Verdict;
-use actions::{Action, RunEdit, SidePanelTab, ViolationSearchAction, WorkAction};
+use actions::{Action, ExtraPictureId, RunEdit, SidePanelTab, ViolationSearchAction, WorkAction};
 use drawing::theme::{self, FontWeight, TextSize, spacing};
 use drawing::widgets::code::EditorRequest;
 use drawing::widgets::{self, CodeEditor};
@@ -31,8 +31,8 @@ use crate::panels::debugger::origin::ReceivedResponse;
 use crate::panels::debugger::wording::short_location;
 use crate::panels::problems::linked_work;
 use buttons::{
-    show_debug_button, show_header_links, show_program_menu, show_program_run_buttons, show_python_menu,
-    show_title_row,
+    checks_interleavings, show_debug_button, show_header_links, show_program_menu, show_program_run_buttons,
+    show_python_menu, show_title_row,
 };
 use coverage::UntestedLines;
 use line_map::LineMap;
@@ -47,6 +47,8 @@ use typeahead::DeferredKeyBuffer;
 const MIN_HEIGHT_FOR_TITLE: f32 = 260.0;
 /// The width that the program's buttons need beside the step buttons, in points. With less, some move into the program menu.
 const MIN_WIDTH_FOR_ALL_BUTTONS: f32 = 330.0;
+/// The panel in which a lab that runs SQL reports on every interleaving of its script.
+const INTERLEAVINGS_PANEL: &str = "interleavings";
 const GO_BACK_LABEL: &str = "Back from the definition";
 
 /// The program text that is being edited, with its syntax error and what it was loaded for.
@@ -179,7 +181,9 @@ impl ProgramPanel {
             let is_puzzle = state.assignment.as_ref().is_some_and(|it| it.scheme.practice.par.is_some());
             let is_built_in =
                 (state.lesson.is_some() || is_puzzle) && state.playback.run().parameters.code().is_none();
-            let title = if state.is_work_from_link() {
+            let title = if language == Language::Sql {
+                "Script"
+            } else if state.is_work_from_link() {
                 "Program"
             } else if is_built_in && !buffer.is_modified() {
                 "Built-in program"
@@ -197,7 +201,7 @@ impl ProgramPanel {
                 stepping::show_buttons(ui, actions);
             }
             let is_narrow = can_step && ui.available_width() < MIN_WIDTH_FOR_ALL_BUTTONS;
-            request = show_program_run_buttons(ui, &buffer, is_narrow);
+            request = show_program_run_buttons(ui, state, &buffer, is_narrow);
             ui.with_layout(Layout::right_to_left(Align::Center), |ui| {
                 let more = widgets::icon_button(ui, Icon::More, "More program actions", "");
                 Popup::menu(&more).show(|ui| {
@@ -271,6 +275,10 @@ impl ProgramPanel {
             EditorButtonAction::TestProgram if buffer.syntax_error.is_none() => {
                 actions
                     .extend(buffer.is_modified().then(|| Action::Edit(RunEdit::Code(buffer.text.clone()))));
+                if checks_interleavings(state) {
+                    actions.push(Action::ShowView(ExtraPictureId(INTERLEAVINGS_PANEL).to_view_id()));
+                    return actions.push(Action::ShowTab(SidePanelTab::LabSpecificViews));
+                }
                 actions.push(Action::ShowTab(SidePanelTab::ViolationSearch));
 
                 // A test covers every guarantee, whichever one the learner last searched for.
@@ -566,6 +574,9 @@ pub(super) fn earlier_draft_label(state: &State, draft: &str) -> String {
 }
 
 fn editor_hint_text(state: &State, shows_running_program: bool) -> String {
+    if state.lab().runs_sql() {
+        return "End a line with “-- T1” or “-- T2” to choose its connection.".to_owned();
+    }
     if !shows_running_program {
         return "The nodes are still running the previous version. “Test” and “Run it” both apply your changes."
             .to_owned();

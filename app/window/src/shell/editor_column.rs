@@ -15,6 +15,8 @@ use super::{App, scrollable_tab_ui, with_clipped_ui};
 
 /// The editor column's default share of the window's width. Beside a lesson, it gets at most the second share of what is left.
 const EDITOR_WIDTH_FRACTIONS: [f32; 2] = [0.5, 0.58];
+/// The same for an SQL script, whose picture needs more room.
+const SCRIPT_WIDTH_FRACTIONS: [f32; 2] = [0.42, 0.5];
 /// The minimum width of the editor column, in points, however far its edge is dragged.
 const MIN_EDITOR_WIDTH: f32 = 300.0;
 /// The width, in points, that widening the editor column must leave for the cluster diagram.
@@ -47,7 +49,8 @@ impl App {
         actions: &mut Vec<Action>,
     ) -> TimeBar {
         let available = ui.available_rect_before_wrap();
-        let [of_window, of_rest] = EDITOR_WIDTH_FRACTIONS;
+        let [of_window, of_rest] =
+            if self.state.lab().runs_sql() { SCRIPT_WIDTH_FRACTIONS } else { EDITOR_WIDTH_FRACTIONS };
         let default = (ui.ctx().content_rect().width() * of_window).min(available.width() * of_rest);
         // An external program has no source to show, so the cluster and its picture get the room.
         let is_external = self.state.playback.run().has_external_program();

@@ -28,6 +28,7 @@ const MIN_WIDTH_FOR_LARGER_CLUSTER: f32 = 1_200.0;
 const MIN_CLUSTER_WIDTH: f32 = 440.0;
 /// Dragging the line between the cluster and the picture leaves each this much width.
 const MIN_PANE_WIDTH: f32 = 240.0;
+const MAX_TRANSCRIPT_WIDTH: f32 = 800.0;
 /// The maximum width of a panel of text, such as the inspector, in the picture's place.
 const MAX_DETAILS_WIDTH: f32 = 520.0;
 
@@ -69,7 +70,13 @@ impl App {
             (parts, _) => parts,
         };
         let (cluster, pane) = if has_picture || has_details {
-            split(self.panel_states.picture_width)
+            // One database and its connections say little, and their statements need the room.
+            let beside_database = self
+                .state
+                .lab()
+                .runs_sql()
+                .then(|| (stage.width() - MIN_PANE_WIDTH).min(MAX_TRANSCRIPT_WIDTH));
+            split(self.panel_states.picture_width.or(beside_database))
         } else {
             (stage, Rect::ZERO)
         };

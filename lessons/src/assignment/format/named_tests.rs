@@ -12,12 +12,14 @@
 //!   search: 200k                                        the events that a search for a violation may simulate
 //!   survives: 10                                        or the number of that search's trials
 //!   aim: catch-up                                       the situation that the search is spent on
+//!   interleavings: safe                                 what must be true of an SQL script
 //!   hidden: yes                                         students do not receive the test
 //! ```
 
 use super::header::{HeaderLine, header_entries, header_lines};
 use super::scenarios::{Requirement, with_settings};
 use crate::assignment::judge::Judge;
+use crate::assignment::judge::interleavings::ScriptCheck;
 use crate::assignment::judge::task::Task;
 use crate::assignment::judge::test_result::{Prerequisite, TestOutcome, TestResult};
 use crate::assignment::judge::verdict::Verdict;
@@ -29,8 +31,20 @@ use sim::kit::{join_as_prose_list, pluralize};
 use sim::{ProgramSource, Span};
 
 /// The keys of a test's own lines.
-const KEYS: &[&str] =
-    &["needs", "set", "for", "at", "chaos", "seeds", "require", "search", "survives", "aim", "hidden"];
+const KEYS: &[&str] = &[
+    "needs",
+    "set",
+    "for",
+    "at",
+    "chaos",
+    "seeds",
+    "require",
+    "search",
+    "survives",
+    "aim",
+    "interleavings",
+    "hidden",
+];
 const MAX_TESTS: usize = 50;
 const MAX_NAME_CHARS: usize = 40;
 const MAX_SEEDS: u64 = 100;
@@ -138,6 +152,7 @@ impl NamedTest {
 
         lines.extend(goal.iter().flat_map(|goal| goal.describe()));
         lines.extend(requirements.iter().map(|it| format!("Required at the end: {}", it.text)));
+        lines.extend(self.task.interleavings.iter().map(ScriptCheck::describe));
         lines.extend(search.map(|budget| match budget {
             SearchBudget::Tests(trials) => {
                 format!("A search for a violation, in {}", pluralize(trials, "trial"))
@@ -188,7 +203,7 @@ impl NamedTest {
         }
         let has_script = has("at") || has("chaos") || has("require");
         if !has("seeds") {
-            test.task.seeds = u64::from(has_script || test.task.search.is_none());
+            test.task.seeds = u64::from(has_script || test.task.search.is_none() && !has("interleavings"));
         } else if test.task.seeds == 0 && (has_script || test.task.search.is_none()) {
             let reason = "only a test that is just a search can have “seeds: 0”. Remove that line";
             return Err((first.number, reason.to_owned()));
@@ -259,6 +274,7 @@ impl NamedTest {
             "search" => self.task.search = Some(SearchBudget::Events(parse_event_count(value)?)),
             "survives" => self.task.search = Some(SearchBudget::Tests(parse_survives(value)?)),
             "aim" => self.task.aim = Some(parse_situation(value)?),
+            "interleavings" => self.task.interleavings = Some(ScriptCheck::parse(value, &self.task.run)?),
             "hidden" if matches!(value, "yes" | "no") => self.is_hidden = Some(value == "yes"),
             "hidden" => return Err(format!("“hidden: {value}” must be yes or no")),
             "at" | "require" | "needs" => {}

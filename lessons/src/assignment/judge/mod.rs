@@ -6,6 +6,7 @@
 pub mod design_test;
 pub mod failed_test;
 pub(crate) mod goal;
+pub(crate) mod interleavings;
 pub(crate) mod replay;
 pub(crate) mod rules;
 pub(crate) mod script;
@@ -74,6 +75,7 @@ enum Check {
     CommandCount,
     CommandIsNecessary(usize),
     Script(u64),
+    Interleavings,
     Search,
     Milestone(usize),
 }
@@ -104,6 +106,7 @@ impl Judge {
             pending.extend(task.necessary_commands.iter().copied().map(Check::CommandIsNecessary));
         }
         pending.extend((0..task.seeds).map(Check::Script));
+        pending.extend(task.interleavings.is_some().then_some(Check::Interleavings));
         pending.extend(task.search.is_some().then_some(Check::Search));
         pending.extend((0..task.milestones.len()).map(Check::Milestone));
 
@@ -221,6 +224,11 @@ impl Judge {
             }
             Check::Script(index) => {
                 Some(Work::Script(Box::new(Replay::whole(self.task.scripted_run(index), MAX_EVENTS_PER_RUN))))
+            }
+            Check::Interleavings => {
+                let check = self.task.interleavings.as_ref()?;
+                self.record_outcome(run::on_demand::call(|| check.judge(run)));
+                None
             }
             Check::Search => match std::mem::replace(&mut self.search, SearchSource::Judge) {
                 SearchSource::Finished(outcome) => {
@@ -347,10 +355,16 @@ impl Judge {
     fn record_script(&mut self, replay: &Replay) {
         self.verdict.events += replay.playback().trace().events.len() as u64;
         match script::judge(replay.playback(), &self.task.requirements) {
-            TestOutcome::Passed => {}
             TestOutcome::Undecided(_) if let Some(error) = replay.playback().lab_error() => {
                 self.record_lab_error(error)
             }
+            outcome => self.record_outcome(outcome),
+        }
+    }
+
+    fn record_outcome(&mut self, outcome: TestOutcome) {
+        match outcome {
+            TestOutcome::Passed => {}
             TestOutcome::Undecided(reason) => self.verdict.record_doubt(reason),
             TestOutcome::Failed(failure) => {
                 let reason = failure.reason.to_string();

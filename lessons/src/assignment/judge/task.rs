@@ -2,6 +2,7 @@
 //! that they set.
 
 use super::goal::Goal;
+use super::interleavings::ScriptCheck;
 use crate::assignment::Assignment;
 use crate::assignment::format::scenarios::Requirement;
 use crate::condition::Condition;
@@ -27,6 +28,8 @@ pub struct Task {
     pub(crate) seeds: u64,
     /// What must hold at the end of each of those runs.
     pub(crate) requirements: Vec<Requirement>,
+    /// What must be true of an SQL script.
+    pub(crate) interleavings: Option<ScriptCheck>,
     pub(crate) search: Option<SearchBudget>,
     /// The situation that the search is spent on.
     pub(crate) aim: Option<Situation>,
@@ -66,6 +69,7 @@ impl Task {
             necessary_commands: Vec::new(),
             seeds: 0,
             requirements: Vec::new(),
+            interleavings: None,
             search: None,
             aim: None,
             given_commands: None,

@@ -413,7 +413,7 @@ fn ngrams_of_files(program: &str, is_counted: &dyn Fn(&str) -> bool) -> SortedSe
     let (language, mut ngrams) = (Language::of(program), Vec::new());
     for file in files::spans(program).iter().filter(|file| is_counted(file.name)) {
         let tokens = match language {
-            Language::Rhai => normalized_tokens(file.text),
+            Language::Rhai | Language::Sql => normalized_tokens(file.text),
             Language::Python => normalized_python_tokens(file.text),
         };
         ngrams.extend(tokens.windows(TOKENS_PER_NGRAM).map(sim::trace::digest::hash_of));

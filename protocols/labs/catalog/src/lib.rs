@@ -21,7 +21,7 @@ pub use yours::reachable_bytes;
 pub const LABS: &LabList = &BUILT_IN_LABS;
 
 /// The array behind [`LABS`]. It is a `static`, so that crates that name it do not compile every lab's vtable again.
-static BUILT_IN_LABS: [&dyn Lab; 26] = [
+static BUILT_IN_LABS: [&dyn Lab; 27] = [
     &consensus::raft::LAB,
     &replication::dynamo::LAB,
     &replication::chain::LAB,
@@ -33,6 +33,7 @@ static BUILT_IN_LABS: [&dyn Lab; 26] = [
     &sharding::index::LAB,
     &transactions::two_phase::LAB,
     &transactions::saga::LAB,
+    &transactions::isolation::LAB,
     &transactions::percolator::LAB,
     &transactions::spanner::LAB,
     &resilience::calls::LAB,

@@ -9,11 +9,13 @@
 //! without a central coordinator: readers roll abandoned transactions forward or back. [`spanner`] assigns
 //! externally consistent commit timestamps, using clocks with bounded uncertainty ([`clocks::truetime`]).
 //!
+//! [`isolation`] has a single database, which runs the learner's SQL as PostgreSQL would.
+//!
 //! Each protocol's module exports its lab as `LAB`, such as [`two_phase::LAB`]. To read one, start with
 //! [`two_phase::TwoPhaseCommit`], which implements [`sim::Protocol`], and its two kinds of node:
 //! [`Coordinator`](two_phase::coordinator::Coordinator) and [`Shard`](two_phase::shard::Shard).
 //!
-//! This crate depends on the simulation kernel (`sim`) and on `clocks`. It must not depend on a checker,
+//! This crate depends on the simulation kernel (`sim`), on `clocks` and on `sql`. It must not depend on
 //! another protocol family or the UI.
 //!
 #![doc = include_str!("example.md")]
@@ -21,6 +23,7 @@
 mod bank;
 mod collections;
 mod household;
+pub mod isolation;
 mod names;
 pub mod percolator;
 pub mod saga;

@@ -9,8 +9,10 @@ mod server;
 #[path = "../tests/transcript.rs"]
 mod transcript;
 
-use sql::interleavings::{Interleaving, Search, Workload};
+use sql::engine::Potholes;
+use sql::interleavings::{self, Interleaving};
 use sql::syntax::IsolationLevel;
+use sql::workload::Workload;
 use std::time::{Duration, Instant};
 
 const SETUP: &str = "create table accounts (id int primary key, balance int); insert into accounts values (1, 50), (2, 50), (3, 50);";
@@ -28,9 +30,8 @@ fn search(level: IsolationLevel) -> (Vec<Interleaving>, Duration) {
 
     let start = Instant::now();
     let workload = Workload::parse(&script).unwrap();
-    let mut search = Search::new(&workload, level, usize::MAX).unwrap();
-    search.advance(u64::MAX).unwrap();
-    (search.found, start.elapsed())
+    let tally = interleavings::search(&workload, level, Potholes::default()).unwrap();
+    (tally.interleavings, start.elapsed())
 }
 
 #[cfg(unix)]
@@ -44,7 +45,9 @@ fn time_postgresql(level: IsolationLevel, interleavings: &[Interleaving]) -> Dur
         let mut programs = [1, 2, 3].map(|client| transfer(client).into_iter());
         clients.send(0, "update accounts set balance = 50");
         (1..4).for_each(|client| drop(clients.send(client, "rollback; begin")));
-        for client in &interleaving.order {
+
+        // The order starts with the three BEGINs.
+        for client in &interleaving.order[3..] {
             assert!(!clients.is_waiting(*client));
             clients.send(*client, &programs[usize::from(*client) - 1].next().unwrap());
         }

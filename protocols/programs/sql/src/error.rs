@@ -1,8 +1,9 @@
 //! Errors, with the codes that PostgreSQL gives them (its manual, appendix A).
 
+use serde::Serialize;
 use std::fmt;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum SqlState {
     FeatureNotSupported,
     NumericValueOutOfRange,
@@ -26,7 +27,7 @@ pub enum SqlState {
     ProgramLimitExceeded,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct SqlError {
     pub state: SqlState,
     pub message: String,
@@ -59,7 +60,25 @@ impl SqlState {
         }
     }
 
-    pub(super) fn error(self, message: impl Into<String>) -> SqlError {
+    /// Whether the transaction was aborted because of a concurrent one, and may succeed if it is retried.
+    pub fn is_conflict(self) -> bool {
+        matches!(self, Self::SerializationFailure | Self::DeadlockDetected)
+    }
+
+    /// Whether the statement is wrong, whatever the tables contain.
+    pub fn is_mistake(self) -> bool {
+        let depends_on_data = matches!(
+            self,
+            Self::NumericValueOutOfRange
+                | Self::DivisionByZero
+                | Self::NotNullViolation
+                | Self::UniqueViolation
+                | Self::InFailedTransaction
+        );
+        !depends_on_data && !self.is_conflict()
+    }
+
+    pub fn error(self, message: impl Into<String>) -> SqlError {
         SqlError { state: self, message: message.into() }
     }
 }

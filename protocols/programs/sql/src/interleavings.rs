@@ -1,316 +1,213 @@
-//! Tries every order in which a few clients can send their statements, and checks an invariant after each.
+//! Tries every order in which a workload's connections can send their statements.
 //!
-//! BEGIN, SET TRANSACTION and STOP IF are not steps of their own, because no other client can tell when they happen. A client whose
-//! statement is waiting sends nothing, and one that gets an error rolls back and does not retry.
+//! A connection whose statement is waiting sends nothing. BEGIN, SET TRANSACTION and whatever follows an error or a STOP are sent at
+//! once, so they add no orders.
 
-use super::engine::Database;
-use super::observation::{Completion, ConnectionId, Reply};
-use super::script::{self, ScriptError, ScriptStep, Sender};
-use super::syntax::{Action, Instruction, IsolationLevel, Name, Statement};
-use super::{SqlError, SqlState, Value};
+use crate::SqlState;
+use crate::checker::{History, Verdict};
+use crate::engine::{Database, Potholes};
+use crate::observation::{Completion, ConnectionId};
+use crate::program::Cursor;
+use crate::script::ScriptError;
+use crate::syntax::IsolationLevel;
+use crate::workload::Workload;
 
-/// The connection that sets the tables up and checks the invariants.
-const OBSERVER: ConnectionId = 0;
-
-/// Tables, one program for each client, and what must be true once they have all ended.
-#[derive(Clone, Debug)]
-pub struct Workload {
-    initial: Database,
-    programs: Vec<(ConnectionId, Vec<ScriptStep>)>,
-    invariants: Vec<ScriptStep>,
-}
+/// The number of interleavings after which a search stops.
+pub const MAX_INTERLEAVINGS: u32 = 50_000;
+/// A search also stops after this much work. A statement costs one unit, and more as the tables and the history grow.
+const MAX_WORK: u64 = 600_000;
+const VERSIONS_PER_UNIT_OF_WORK: u64 = 12;
 
 /// One order of the statements, and how it ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Interleaving {
     /// The connection that sent each statement.
     pub order: Vec<ConnectionId>,
-    pub breaks_invariant: bool,
-    /// Whether a transaction was aborted by a serialization failure or a constraint.
+    /// Whether an invariant is false in the end or, if the workload has none, whether the history is not serializable.
+    pub is_broken: bool,
+    /// Whether a statement failed for a reason other than a deadlock.
     pub has_abort: bool,
     pub has_deadlock: bool,
+    /// A bit for each connection that had to wait, or got an error.
+    disturbed: u8,
 }
 
-/// A depth-first search, which copies the database at each choice instead of replaying the statements before it.
-pub struct Search<'a> {
-    workload: &'a Workload,
-    limit: usize,
-    /// The positions that remain to be explored, with the next one last.
-    stack: Vec<Position>,
-    /// The interleavings so far, in lexicographic order.
-    pub found: Vec<Interleaving>,
+/// The result of a search.
+#[derive(Clone, Debug, Default)]
+pub struct Tally {
+    /// In lexicographic order.
+    pub interleavings: Vec<Interleaving>,
+    /// Whether every interleaving was tried and judged. If not, the absence of a broken one proves nothing.
+    pub is_complete: bool,
 }
 
+impl Interleaving {
+    pub fn disturbs(&self, connection: ConnectionId) -> bool {
+        self.disturbed & 1 << connection != 0
+    }
+}
+
+impl Tally {
+    /// The numbers, from 1, of the interleavings that have `property`.
+    pub fn numbers(&self, property: impl Fn(&Interleaving) -> bool) -> impl Iterator<Item = u32> {
+        (1..).zip(&self.interleavings).filter(move |(_, one)| property(one)).map(|(number, _)| number)
+    }
+}
+
+/// The database and the clients, part of the way through an interleaving.
 #[derive(Clone)]
-struct Position {
+struct Position<'a> {
+    workload: &'a Workload,
     database: Database,
-    clients: Vec<Client>,
+    /// Those of T1, T2 and so on.
+    cursors: Vec<Cursor>,
+    /// It is recorded only if there is no invariant.
+    history: Option<History>,
     so_far: Interleaving,
 }
 
-#[derive(Clone, Default)]
-struct Client {
-    /// The index of its next instruction, which is past the last once it has ended.
-    next: usize,
-    variables: Vec<(Name, Value)>,
-}
+/// A depth-first search, which copies the database at each choice instead of replaying the statements before it.
+///
+/// # Errors
+/// If a statement fails because it is wrong, and not because of what another connection did.
+pub fn search(workload: &Workload, level: IsolationLevel, potholes: Potholes) -> Result<Tally, ScriptError> {
+    let mut stack = vec![Position::start(workload, level, potholes)?];
+    let mut tally = Tally { interleavings: Vec::new(), is_complete: true };
+    let mut work = 0;
 
-fn located(step: &ScriptStep) -> impl Fn(SqlError) -> ScriptError {
-    move |error| ScriptError { line: step.line, error }
-}
-
-fn invalid(step: &ScriptStep, message: &str) -> ScriptError {
-    located(step)(SqlState::SyntaxError.error(message))
-}
-
-/// Runs a statement while no transaction is open, so that it cannot have to wait.
-fn run_alone(database: &mut Database, step: &ScriptStep) -> Result<Reply, ScriptError> {
-    let Instruction::Send {
-        statement: statement @ (Statement::CreateTable(_) | Statement::Query(_)), ..
-    } = &step.instruction
-    else {
-        return Err(invalid(
-            step,
-            "this statement needs a connection. End its line with a comment such as “-- T1”",
-        ));
-    };
-    let completion = database.execute(OBSERVER, statement).pop().expect("no transaction is open");
-    completion.result.map_err(located(step))
-}
-
-fn statement_of(step: &ScriptStep) -> Option<&Statement> {
-    match &step.instruction {
-        Instruction::Send { statement, .. } => Some(statement),
-        Instruction::StopIf(_) => None,
-    }
-}
-
-impl Workload {
-    /// Reads a [script](script). Its statements without a connection come first, and set the tables up.
-    pub fn parse(text: &str) -> Result<Self, ScriptError> {
-        let steps = script::parse(text)?;
-        let mut workload =
-            Self { initial: Database::default(), programs: Vec::new(), invariants: Vec::new() };
-        for step in &steps {
-            workload.add(step)?;
+    while let Some(mut position) = stack.pop() {
+        if tally.interleavings.len() == MAX_INTERLEAVINGS as usize || work > MAX_WORK {
+            tally.is_complete = false;
+            break;
         }
-        workload.programs.sort_by_key(|(connection, _)| *connection);
+        work += position.cost();
 
-        for (_, program) in &workload.programs {
-            let is_boundary = |step: &&ScriptStep| {
-                matches!(
-                    statement_of(step),
-                    Some(Statement::Begin(_) | Statement::Commit | Statement::Rollback)
-                )
-            };
-            if let Some(step) = program
-                .iter()
-                .rfind(is_boundary)
-                .filter(|step| matches!(statement_of(step), Some(Statement::Begin(_))))
-            {
-                return Err(invalid(step, "this transaction never ends. Add a COMMIT"));
-            }
-        }
-
-        let missing = match () {
-            () if workload.programs.is_empty() => {
-                "the script has no transactions. End a line with a comment such as “-- T1”"
-            }
-            () if workload.invariants.is_empty() => {
-                "the script has no invariant. Add a SELECT of a condition, followed by “-- invariant”"
-            }
-            () => return Ok(workload),
+        // The first choice goes on the stack last, and needs no copy.
+        let mut ready =
+            Vec::from_iter(position.connections().rev().filter(|connection| position.can_send(*connection)));
+        let Some(first) = ready.pop() else {
+            let is_broken = position.is_broken()?;
+            tally.is_complete &= is_broken.is_some();
+            tally.interleavings.push(Interleaving { is_broken: is_broken == Some(true), ..position.so_far });
+            continue;
         };
-        Err(ScriptError {
-            line: steps.last().map_or(1, |step| step.line),
-            error: SqlState::SyntaxError.error(missing),
+        for connection in ready {
+            let mut copy = position.clone();
+            copy.take_step(connection)?;
+            stack.push(copy);
+        }
+        position.take_step(first)?;
+        stack.push(position);
+    }
+    Ok(tally)
+}
+
+/// The database after these connections have run their programs, one after the other.
+pub fn run_serially(workload: &Workload, order: &[ConnectionId]) -> Result<Database, ScriptError> {
+    let mut position = Position::start(workload, IsolationLevel::default(), Potholes::default())?;
+    for connection in order {
+        while position.can_send(*connection) {
+            position.take_step(*connection)?;
+        }
+    }
+    Ok(position.database)
+}
+
+impl<'a> Position<'a> {
+    fn start(workload: &'a Workload, level: IsolationLevel, potholes: Potholes) -> Result<Self, ScriptError> {
+        let connections = 1..=workload.connection_count();
+        if connections.is_empty() {
+            let message = "the script has no transactions. End a line with a comment such as “-- T1”";
+            return Err(ScriptError { line: 1, error: SqlState::SyntaxError.error(message) });
+        }
+        if let Some(begin) =
+            connections.clone().find_map(|connection| workload.unfinished_transaction(connection))
+        {
+            return Err(begin.mistake("this transaction never ends. Add a COMMIT"));
+        }
+
+        let mut position = Self {
+            workload,
+            database: workload.database(level, potholes),
+            cursors: connections
+                .map(|connection| Cursor::start(workload.program(connection)))
+                .collect::<Result<_, _>>()?,
+            history: workload.invariants.is_empty().then(|| workload.setup.clone()),
+            so_far: Interleaving::default(),
+        };
+        position.send_formalities().map(|()| position)
+    }
+
+    fn connections(&self) -> std::ops::RangeInclusive<ConnectionId> {
+        1..=self.workload.connection_count()
+    }
+
+    fn cursor(&self, connection: ConnectionId) -> &Cursor {
+        &self.cursors[usize::from(connection) - 1]
+    }
+
+    fn cost(&self) -> u64 {
+        let versions: u64 = self.database.tables().iter().map(|table| table.versions.len() as u64).sum();
+        let size = 1 + (versions + self.so_far.order.len() as u64) / VERSIONS_PER_UNIT_OF_WORK;
+        if self.history.is_some() { 2 * size } else { size }
+    }
+
+    fn can_send(&self, connection: ConnectionId) -> bool {
+        self.connections().contains(&connection)
+            && !self.cursor(connection).is_at_end(self.workload.program(connection))
+            && self.database.blocker(connection).is_none()
+    }
+
+    fn take_step(&mut self, connection: ConnectionId) -> Result<(), ScriptError> {
+        self.send(connection)?;
+        self.send_formalities()
+    }
+
+    fn send_formalities(&mut self) -> Result<(), ScriptError> {
+        while let Some(connection) = self
+            .connections()
+            .find(|connection| self.cursor(*connection).is_at_formality(self.workload.program(*connection)))
+        {
+            self.send(connection)?;
+        }
+        Ok(())
+    }
+
+    fn send(&mut self, connection: ConnectionId) -> Result<(), ScriptError> {
+        let outgoing =
+            self.cursor(connection).peek(self.workload.program(connection)).expect("it has not ended");
+        let completions = self.database.execute(connection, &outgoing.statement);
+
+        self.so_far.order.push(connection);
+        self.so_far.disturbed |= u8::from(self.database.blocker(connection).is_some()) << connection;
+        if let Some(history) = &mut self.history {
+            history.record(connection, &outgoing.statement, &completions);
+        }
+        completions.into_iter().try_for_each(|completion| self.deliver(completion))
+    }
+
+    fn deliver(&mut self, Completion { connection, result, .. }: Completion) -> Result<(), ScriptError> {
+        let program = self.workload.program(connection);
+        let cursor = &mut self.cursors[usize::from(connection) - 1];
+
+        if let (Err(error), Some(step)) = (&result, cursor.step(program)) {
+            match error.state {
+                state if state.is_mistake() => return Err(step.locate(error.clone())),
+                SqlState::InFailedTransaction => {}
+                SqlState::DeadlockDetected => self.so_far.has_deadlock = true,
+                _ => self.so_far.has_abort = true,
+            }
+            self.so_far.disturbed |= 1 << connection;
+        }
+        cursor.receive(program, &result)
+    }
+
+    /// Returns `None` if the checker cannot decide.
+    fn is_broken(&self) -> Result<Option<bool>, ScriptError> {
+        Ok(match self.history.as_ref().map(History::check) {
+            None => Some(self.workload.broken_invariant(&self.database)?.is_some()),
+            Some(Verdict::Undecided) => None,
+            Some(verdict) => Some(verdict != Verdict::Serializable),
         })
-    }
-
-    fn add(&mut self, step: &ScriptStep) -> Result<(), ScriptError> {
-        match (step.sender, statement_of(step)) {
-            (Sender::Either, _) if self.programs.is_empty() => drop(run_alone(&mut self.initial, step)?),
-            (Sender::Either, _) => {
-                return Err(invalid(
-                    step,
-                    "move this statement before the transactions, or name its connection, as in “-- T1”",
-                ));
-            }
-            (Sender::Invariant, Some(Statement::Query(query)))
-                if matches!(query.action, Action::Select { .. }) =>
-            {
-                self.invariants.push(step.clone());
-            }
-            (Sender::Invariant, _) => return Err(invalid(step, "an invariant must be a SELECT")),
-            (Sender::Connection(connection), _) => {
-                match self.programs.iter_mut().find(|(other, _)| *other == connection) {
-                    Some((_, program)) => program.push(step.clone()),
-                    None => self.programs.push((connection, vec![step.clone()])),
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// An invariant holds if every value that it selects is true, so it also holds if it selects no row.
-    fn invariants_hold(&self, database: &mut Database) -> Result<bool, ScriptError> {
-        let mut all_hold = true;
-        for step in &self.invariants {
-            let Reply::Rows(rows) = run_alone(database, step)? else { continue };
-            let mut values = rows.iter().flat_map(|row| row.iter());
-            if values.clone().any(|value| matches!(value, Value::Integer(_) | Value::Text(_))) {
-                return Err(invalid(
-                    step,
-                    "an invariant must select a condition, as in SELECT count(*) <= 1 FROM bookings",
-                ));
-            }
-            all_hold &= values.all(Value::is_true);
-        }
-        Ok(all_hold)
-    }
-}
-
-impl<'a> Search<'a> {
-    /// Prepares to try at most `limit` interleavings. A transaction that chooses no level of its own has `level`.
-    pub fn new(workload: &'a Workload, level: IsolationLevel, limit: usize) -> Result<Self, ScriptError> {
-        let mut database = workload.initial.clone();
-        database.default_level = level;
-        let clients = vec![Client::default(); workload.programs.len()];
-
-        let mut start = Position { database, clients, so_far: Interleaving::default() };
-        (0..start.clients.len()).try_for_each(|index| start.skip_to_next_step(workload, index))?;
-        Ok(Self { workload, limit, stack: vec![start], found: Vec::new() })
-    }
-
-    /// Sends about `statements` statements. Returns whether the search is over, because it is complete or has reached its limit.
-    ///
-    /// # Errors
-    /// If a statement fails because it is wrong, and not because of what another client did.
-    pub fn advance(&mut self, statements: u64) -> Result<bool, ScriptError> {
-        let workload = self.workload;
-        let mut sent = 0;
-        while sent < statements && self.found.len() < self.limit {
-            let Some(mut position) = self.stack.pop() else { break };
-            let ready = Vec::from_iter(
-                (0..position.clients.len()).filter(|index| position.can_send(workload, *index)),
-            );
-            sent += ready.len() as u64;
-
-            let Some((first, others)) = ready.split_first() else {
-                position.so_far.breaks_invariant = !workload.invariants_hold(&mut position.database)?;
-                self.found.push(position.so_far);
-                continue;
-            };
-            for index in others.iter().rev() {
-                let mut copy = position.clone();
-                copy.send(workload, *index)?;
-                self.stack.push(copy);
-            }
-            position.send(workload, *first)?;
-            self.stack.push(position);
-        }
-        Ok(self.is_complete() || self.found.len() == self.limit)
-    }
-
-    /// Whether every interleaving has been tried. Until then, the absence of a broken invariant proves nothing.
-    pub fn is_complete(&self) -> bool {
-        self.stack.is_empty()
-    }
-}
-
-impl Position {
-    fn can_send(&self, workload: &Workload, index: usize) -> bool {
-        let (connection, program) = &workload.programs[index];
-        self.clients[index].next < program.len() && self.database.blocker(*connection).is_none()
-    }
-
-    fn send(&mut self, workload: &Workload, index: usize) -> Result<(), ScriptError> {
-        let (connection, program) = &workload.programs[index];
-        let client = &self.clients[index];
-        let statement = statement_of(&program[client.next]).expect("STOP IF is never a step");
-
-        self.so_far.order.push(*connection);
-        let completions = self.database.execute(*connection, &statement.with_variables(&client.variables));
-        self.deliver(workload, completions)
-    }
-
-    fn deliver(&mut self, workload: &Workload, completions: Vec<Completion>) -> Result<(), ScriptError> {
-        for Completion { connection, result, .. } in completions {
-            let index = workload
-                .programs
-                .iter()
-                .position(|(other, _)| *other == connection)
-                .expect("only clients wait");
-            let step = &workload.programs[index].1[self.clients[index].next];
-            match result {
-                Ok(reply) => {
-                    self.clients[index].receive(step, &reply)?;
-                    self.skip_to_next_step(workload, index)?;
-                }
-                Err(error) => {
-                    match error.state {
-                        SqlState::DeadlockDetected => self.so_far.has_deadlock = true,
-                        SqlState::SerializationFailure
-                        | SqlState::UniqueViolation
-                        | SqlState::NotNullViolation => self.so_far.has_abort = true,
-                        _ => return Err(located(step)(error)),
-                    }
-                    self.stop(workload, index)?;
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// Carries out the instructions that are not steps.
-    fn skip_to_next_step(&mut self, workload: &Workload, index: usize) -> Result<(), ScriptError> {
-        let (connection, program) = &workload.programs[index];
-        while let Some(step) = program.get(self.clients[index].next) {
-            match &step.instruction {
-                Instruction::StopIf(condition) => {
-                    let mut condition = condition.clone();
-                    condition.substitute(&self.clients[index].variables);
-                    if condition.holds().map_err(located(step))? {
-                        return self.stop(workload, index);
-                    }
-                }
-                Instruction::Send {
-                    statement: statement @ (Statement::Begin(_) | Statement::SetTransaction(_)),
-                    ..
-                } => {
-                    let mut completions = self.database.execute(*connection, statement).into_iter();
-                    completions
-                        .try_for_each(|completion| completion.result.map(drop))
-                        .map_err(located(step))?;
-                }
-                Instruction::Send { .. } => break,
-            }
-            self.clients[index].next += 1;
-        }
-        Ok(())
-    }
-
-    fn stop(&mut self, workload: &Workload, index: usize) -> Result<(), ScriptError> {
-        let (connection, program) = &workload.programs[index];
-        self.clients[index].next = program.len();
-        let completions = self.database.disconnect(*connection);
-        self.deliver(workload, completions)
-    }
-}
-
-impl Client {
-    /// If a SELECT finds no row, its variables become NULL.
-    fn receive(&mut self, step: &ScriptStep, reply: &Reply) -> Result<(), ScriptError> {
-        self.next += 1;
-        let (Instruction::Send { into, .. }, Reply::Rows(rows)) = (&step.instruction, reply) else {
-            return Ok(());
-        };
-        if !into.is_empty() && rows.first().is_some_and(|row| row.len() != into.len()) {
-            return Err(invalid(step, "INTO needs one variable for each value that is selected"));
-        }
-
-        let value = |index: usize| rows.first().map_or(Value::Null, |row| row[index].clone());
-        self.variables.extend(into.iter().enumerate().map(|(index, name)| (name.clone(), value(index))));
-        Ok(())
     }
 }

@@ -1,6 +1,7 @@
 //! What a client gets back for a statement.
 
 use crate::{Row, SqlError};
+use serde::Serialize;
 
 /// A connection's number.
 pub type ConnectionId = u8;
@@ -16,7 +17,7 @@ pub struct Completion {
 }
 
 /// What a successful statement returns.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Reply {
     Rows(Vec<Row>),
     /// The number of rows that were inserted, updated or deleted.

@@ -6,6 +6,8 @@
 //! select * from counter; -- either. Anything may follow the first word.
 //! select value < 5 from counter; -- invariant
 //! ```
+//!
+//! A line with only such a tag, as in `-- T2`, applies to the untagged statements below it.
 
 use super::syntax::lexer::{Token, TokenKind, tokenize};
 use super::syntax::{Instruction, parser};
@@ -15,13 +17,16 @@ use std::sync::Arc;
 
 /// The number of connections that a script can name.
 pub const MAX_CONNECTIONS: u8 = 4;
+const MAX_STATEMENTS: usize = 200;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sender {
     /// `T1`, `T2` and so on.
     Connection(u8),
-    /// A connection outside any transaction. This is also the sender of a statement without a comment.
+    /// Any connection that is outside a transaction.
     Either,
+    /// The statement has no tag, and so sets the tables up.
+    Unnamed,
     /// Nobody: the statement is a SELECT whose values should all be true in the end.
     Invariant,
 }
@@ -51,11 +56,21 @@ impl fmt::Display for ScriptError {
 
 impl std::error::Error for ScriptError {}
 
+impl ScriptStep {
+    pub(crate) fn locate(&self, error: SqlError) -> ScriptError {
+        ScriptError { line: self.line, error }
+    }
+
+    pub(crate) fn mistake(&self, message: &str) -> ScriptError {
+        self.locate(SqlState::SyntaxError.error(message))
+    }
+}
+
 /// Reads the statements of a script, in order.
 pub fn parse(text: &str) -> Result<Vec<ScriptStep>, ScriptError> {
     let all = tokenize(text).map_err(|(line, error)| ScriptError { line, error })?;
-    let (comments, code): (Vec<_>, Vec<_>) =
-        all.into_iter().partition(|token| matches!(token.kind, TokenKind::Comment(_)));
+    let tags = read_tags(&all)?;
+    let code = Vec::from_iter(all.into_iter().filter(|token| !matches!(token.kind, TokenKind::Comment(_))));
     let is_semicolon = |token: &Token| token.kind == TokenKind::Symbol(";");
 
     let mut steps = Vec::new();
@@ -65,28 +80,68 @@ pub fn parse(text: &str) -> Result<Vec<ScriptStep>, ScriptError> {
         let (Some(first), Some(last)) = (tokens.first(), tokens.last()) else { continue };
 
         let locate = |error| ScriptError { line, error };
-        let comment = comments.iter().find(|comment| comment.line == line);
+        if steps.len() == MAX_STATEMENTS {
+            let message = format!("a script can have at most {MAX_STATEMENTS} statements");
+            return Err(locate(SqlState::ProgramLimitExceeded.error(message)));
+        }
+
+        // Two tags within one statement mean that the first line lacks its semicolon.
+        if let Some(inner) = tags.iter().find(|tag| (first.line..line).contains(&tag.line))
+            && (last.line > inner.line && tags.iter().any(|tag| tag.line == line) || inner.is_heading)
+        {
+            let error = SqlState::SyntaxError.error("a statement does not end here. Add a semicolon");
+            return Err(ScriptError { line: inner.line, error });
+        }
+
+        let tag = tags.iter().rfind(|tag| tag.line == line || tag.is_heading && tag.line < line);
         steps.push(ScriptStep {
-            sender: comment.map_or(Ok(Sender::Either), |comment| sender(&comment.kind)).map_err(locate)?,
+            sender: tag.map_or(Sender::Unnamed, |tag| tag.sender),
             instruction: parser::parse(tokens).map_err(locate)?,
-            text: text[first.place.start..last.place.end].into(),
+            text: Vec::from_iter(text[first.place.start..last.place.end].lines().map(str::trim))
+                .join(" ")
+                .into(),
             line,
         });
     }
     Ok(steps)
 }
 
-fn sender(comment: &TokenKind) -> Result<Sender, SqlError> {
-    let TokenKind::Comment(text) = comment else { return Ok(Sender::Either) };
-    let word = text.split(|letter: char| !letter.is_alphanumeric()).next().unwrap_or_default().to_lowercase();
+/// A comment that names a sender.
+struct Tag {
+    line: u32,
+    sender: Sender,
+    /// Whether it has a line to itself.
+    is_heading: bool,
+}
 
+fn read_tags(tokens: &[Token]) -> Result<Vec<Tag>, ScriptError> {
+    let mut tags = Vec::new();
+    let mut previous_line = 0;
+    for Token { kind, line, .. } in tokens {
+        let is_heading = std::mem::replace(&mut previous_line, *line) != *line;
+        let TokenKind::Comment(comment) = kind else { continue };
+
+        // On a line of its own, a longer comment is prose, even if it starts with “T1”.
+        let mut words = comment.split(|letter: char| !letter.is_alphanumeric());
+        let word = words.next().unwrap_or_default().to_lowercase();
+        if is_heading && words.any(|word| !word.is_empty()) {
+            continue;
+        }
+
+        let sender = sender_named(&word).map_err(|error| ScriptError { line: *line, error })?;
+        tags.extend(sender.map(|sender| Tag { line: *line, sender, is_heading }));
+    }
+    Ok(tags)
+}
+
+fn sender_named(word: &str) -> Result<Option<Sender>, SqlError> {
     match word.strip_prefix('t').and_then(|digits| digits.parse::<u32>().ok()) {
         Some(number) if (1..=MAX_CONNECTIONS.into()).contains(&number) => {
-            Ok(Sender::Connection(number as u8))
+            Ok(Some(Sender::Connection(number as u8)))
         }
         Some(number) => Err(SqlState::ProgramLimitExceeded
             .error(format!("there is no connection T{number}. Use T1 to T{MAX_CONNECTIONS}"))),
-        None if word == "invariant" => Ok(Sender::Invariant),
-        None => Ok(Sender::Either),
+        None if word == "invariant" => Ok(Some(Sender::Invariant)),
+        None => Ok((word == "either").then_some(Sender::Either)),
     }
 }

@@ -1,12 +1,14 @@
 //! The values that a table can hold.
 
+use serde::Serialize;
 use std::fmt;
 use std::sync::Arc;
 
 /// A row's values, in the order of its columns.
 pub type Row = Arc<[Value]>;
 
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(untagged)]
 pub enum Value {
     Null,
     Boolean(bool),

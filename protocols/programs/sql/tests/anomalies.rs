@@ -20,7 +20,7 @@ fn judge(level: IsolationLevel, potholes: Potholes, script: &str) -> (History, V
 
 fn kind(level: IsolationLevel, potholes: Potholes, script: &str) -> Option<AnomalyKind> {
     match judge(level, potholes, script).1 {
-        Verdict::Anomaly(anomaly) => Some(anomaly.kind),
+        Verdict::Anomalies(anomalies) => Some(anomalies[0].kind),
         Verdict::Serializable => None,
         Verdict::Undecided => panic!("undecided: {script}"),
     }
@@ -60,13 +60,13 @@ fn hermitage_s_anomalies_are_named_at_the_levels_that_allow_them() {
 
 #[test]
 fn a_double_booking_s_cycle_has_both_predicates() {
-    let (history, Verdict::Anomaly(anomaly)) =
+    let (history, Verdict::Anomalies(anomalies)) =
         judge(IsolationLevel::RepeatableRead, Potholes::default(), hermitage_script("G2").1)
     else {
         panic!("no anomaly");
     };
-    let edges = anomaly.evidence.iter().map(|edge| {
-        ([edge.from, edge.to].map(|end| history.connection_of(end)), edge.kind, edge.is_predicate)
+    let edges = anomalies[0].evidence.iter().map(|edge| {
+        ([edge.from, edge.to].map(|end| history.connection_of(end)), edge.kind, edge.is_predicate())
     });
     assert_eq!(
         Vec::from_iter(edges),
@@ -75,33 +75,74 @@ fn a_double_booking_s_cycle_has_both_predicates() {
 }
 
 #[test]
-fn each_pothole_allows_an_anomaly_that_its_level_prevents() {
+fn each_pothole_allows_an_anomaly_that_read_committed_prevents() {
     let none = Potholes::default();
     let dirty = Potholes { dirty_reads: true, ..none };
-    for (level, potholes, code, expected) in [
-        (IsolationLevel::RepeatableRead, dirty, "G1a", AnomalyKind::DirtyRead),
-        (IsolationLevel::RepeatableRead, dirty, "G1b", AnomalyKind::IntermediateRead),
-        (IsolationLevel::Serializable, dirty, "G1c", AnomalyKind::CircularInformationFlow),
-        (
-            IsolationLevel::RepeatableRead,
-            Potholes { overwrite_concurrent_updates: true, ..none },
-            "P4",
-            AnomalyKind::LostUpdate,
-        ),
-        (
-            IsolationLevel::Serializable,
-            Potholes { untracked_inserts: true, ..none },
-            "G2",
-            AnomalyKind::PhantomWriteSkew,
-        ),
+    let sales = "update stock set units = units - 1; -- T1\nupdate stock set units = units - 1; -- T2";
+    let locked = "select * from stock for update; -- T1\nupdate stock set units = 0; commit; -- T2\nupdate stock set units = 5; -- T1";
+
+    for (potholes, script, expected) in [
+        (dirty, hermitage_script("G1a").1, AnomalyKind::DirtyRead),
+        (dirty, hermitage_script("G1b").1, AnomalyKind::DirtyRead),
+        (dirty, hermitage_script("G1c").1, AnomalyKind::DirtyRead),
+        (Potholes { skip_recheck: true, ..none }, sales, AnomalyKind::BrokenLock),
+        (Potholes { ignore_for_update: true, ..none }, locked, AnomalyKind::BrokenLock),
     ] {
-        let script = hermitage_script(code).1;
-        let weakest = if potholes == dirty { IsolationLevel::ReadCommitted } else { level };
-        assert_eq!(
-            [kind(weakest, potholes, script), kind(level, none, script)],
-            [Some(expected), None],
-            "{code}"
+        assert_eq!(kind(IsolationLevel::ReadCommitted, potholes, script), Some(expected), "{script}");
+        let without = kind(IsolationLevel::ReadCommitted, none, &script.replace("0; commit;", "0;"));
+        assert!(without.is_none_or(|kind| kind > AnomalyKind::BrokenLock), "{script}");
+    }
+}
+
+#[test]
+fn an_update_is_lost_only_if_its_value_is_replaced_blindly() {
+    let after = |assignment: &str| {
+        let script = format!(
+            "select * from stock where id = 1; -- T1
+             update stock set units = 5 where id = 1; commit; -- T2
+             update stock set {assignment} where id = 1; -- T1"
         );
+        kind(IsolationLevel::ReadCommitted, Potholes::default(), &script)
+    };
+    assert_eq!(after("units = 99"), Some(AnomalyKind::LostUpdate));
+    assert_eq!(["units = units - 1", "id = 1"].map(after), [Some(AnomalyKind::NonRepeatableRead); 2]);
+}
+
+#[test]
+fn one_anomaly_does_not_hide_another() {
+    let script = format!(
+        "{}\ncommit; begin; -- T1\ncommit; begin; -- T2\n{}",
+        hermitage_script("G2-item").1,
+        hermitage_script("P4").1
+    );
+    let Verdict::Anomalies(anomalies) = judge(IsolationLevel::ReadCommitted, Potholes::default(), &script).1
+    else {
+        panic!("no anomaly");
+    };
+    assert_eq!(
+        Vec::from_iter(anomalies.iter().map(|anomaly| anomaly.kind)),
+        [AnomalyKind::LostUpdate, AnomalyKind::WriteSkew]
+    );
+}
+
+/// The `isolation` lab claims as much.
+#[test]
+fn no_level_allows_a_graver_anomaly_than_it_should() {
+    for (level, gravest) in [
+        (IsolationLevel::ReadCommitted, AnomalyKind::LostUpdate),
+        (IsolationLevel::RepeatableRead, AnomalyKind::WriteSkew),
+    ] {
+        for seed in 0..testkit::pick_by_test_depth(300, 20_000) {
+            let schedule = Schedule::random(level, seed);
+            if let Verdict::Anomalies(anomalies) = schedule.history.check() {
+                assert!(
+                    anomalies[0].kind >= gravest,
+                    "{level} {seed}: {:?}\n{:?}",
+                    anomalies[0],
+                    schedule.steps
+                );
+            }
+        }
     }
 }
 

@@ -90,8 +90,9 @@ impl Schedule {
             last_sent[usize::from(sender)] = text.parse().unwrap();
             let blockers = Vec::from_iter((1..4).filter_map(|client| database.blocker(client)));
             let completions = database.execute(sender, &last_sent[usize::from(sender)]);
-            let has_ended = database.status(blockers.first().copied().unwrap_or(TransactionId(0)))
-                != TransactionStatus::Active;
+            let has_ended =
+                database.transaction(blockers.first().copied().unwrap_or(TransactionId(0))).status
+                    != TransactionStatus::Active;
             schedule.has_race |= has_ended && matches!(blockers[..], [one, other] if one == other);
 
             schedule.history.record(sender, &last_sent[usize::from(sender)], &completions);

@@ -115,7 +115,7 @@ fn a_script_reads_alike_however_it_was_saved() {
     let senders = Vec::from_iter(steps.iter().map(|step| (step.sender, step.line)));
     assert_eq!(
         senders,
-        [(Sender::Either, 1), (Sender::Connection(1), 3), (Sender::Connection(1), 3), (Sender::Either, 4)]
+        [(Sender::Unnamed, 1), (Sender::Connection(1), 3), (Sender::Connection(1), 3), (Sender::Either, 4)]
     );
 
     let saved = script::parse(&format!("\u{feff}{}", clean.replace('\n', "\r\n"))).unwrap();

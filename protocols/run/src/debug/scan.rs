@@ -117,7 +117,7 @@ impl Scan {
 
     fn start(&mut self, recording: &dyn Recording, read: &mut Reader<'_>) -> Replay {
         let (run, replay) = (recording.run(), Replay::from_checkpoint(recording, EventId(0)));
-        self.has_rules = run.lab().code(&run.parameters).is_none();
+        self.has_rules = !run.lab().has_node_program(&run.parameters);
         for actor in recording.trace().timeline.lanes.iter().map(|lane| lane.actor) {
             if self.only_actor.map_or(actor.is_node(), |only| only == actor) {
                 let value = read(&*replay.simulation, actor, None).and_then(|reading| reading.value);

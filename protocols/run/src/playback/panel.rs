@@ -2,7 +2,9 @@
 
 use sim::ids::{ActorId, EventId};
 use sim::kit::join_as_prose_list;
-use sim::whiteboard::{Diagram, DiagramItem, ItemStyle, Panel, PanelRequest, TokenRing, TraceSoFar};
+use sim::whiteboard::{
+    Diagram, DiagramItem, ItemStyle, Panel, PanelRequest, TokenRing, TraceSoFar, Transcript,
+};
 
 use super::Playback;
 use crate::pictures::history_figure;
@@ -185,6 +187,14 @@ fn add_words_of_headings(diagram: &mut Diagram) {
         }
         Diagram::Frames(frames) => {
             frames.iter_mut().for_each(|frame| add_words_of_headings(&mut frame.diagram))
+        }
+        Diagram::Transcript(Transcript { columns, entries, .. }) => {
+            for (column, item) in entries {
+                column
+                    .and_then(|column| columns.get(column))
+                    .into_iter()
+                    .for_each(|column| add(item, &column.heading.text));
+            }
         }
         Diagram::NestedSets(sets) => {
             for set in sets {

@@ -139,7 +139,7 @@ async fn search(mut base: Run, goal: SearchGoal, variation: Variation, meter: Ar
     let lab = base.lab();
     let mut faults = lab.faults(&base.parameters);
     // A program's settings choose its task, and not its design.
-    if lab.code(&base.parameters).is_some() {
+    if lab.has_node_program(&base.parameters) {
         return Allowed { untried_faults: untried(&faults), ..Allowed::default() };
     }
 

@@ -101,8 +101,10 @@ pub(super) fn without_faults(run: &Run) -> Run {
 pub(super) fn changed_settings(run: &Run) -> Vec<usize> {
     let neutral = || run.lab().quiet().iter().chain(run.lab().quick());
     let specs = run.parameters.specs().iter().enumerate();
-    let is_task =
-        |spec: &Parameter| run.parameters.code().is_some() && matches!(spec.kind, ParameterKind::Choice(_));
+    let is_task = |spec: &Parameter| match run.lab().runs_sql() {
+        true => spec.id == "script",
+        false => run.parameters.code().is_some() && matches!(spec.kind, ParameterKind::Choice(_)),
+    };
     let changed =
         specs.filter(|(index, spec)| run.parameters.value_at(*index) != Some(spec.default) && !is_task(spec));
     changed

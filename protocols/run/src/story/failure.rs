@@ -67,7 +67,7 @@ impl Failure {
 
     /// Whether the nodes run a program, which has states to compare instead of facts to tell.
     pub fn runs_program(&self) -> bool {
-        self.run.lab().code(&self.run.parameters).is_some()
+        self.run.lab().has_node_program(&self.run.parameters)
     }
 
     /// Whether the harm builds up over a period, so that no single event decides it.

@@ -15,7 +15,7 @@ use sim::trace::Trace;
 /// Changing one of these settings moves every event a little, which can avoid a failure without fixing anything.
 pub(super) const TIMING_SETTINGS: [&str; 4] = ["latency_min", "latency_max", "sync_min", "sync_max"];
 /// These settings describe the experiment, not the protocol.
-pub(super) const SCENARIO_SETTINGS: [&str; 3] = ["nodes", "clients", "load"];
+pub(super) const SCENARIO_SETTINGS: [&str; 5] = ["nodes", "clients", "load", "script", "interleaving"];
 
 /// A change of one setting.
 #[derive(Clone, Copy)]

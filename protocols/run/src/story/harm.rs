@@ -104,7 +104,7 @@ impl Violated {
     /// Returns the violation to lead with. One that was promised beats one that was not, lost data beats any other anomaly, and
     /// what clients saw beats an internal invariant. Otherwise the lab's own order decides.
     pub fn worst<'a>(run: &Run, trace: &Trace, all: &'a [Self]) -> Option<&'a Self> {
-        let (lab, has_program) = (run.lab(), run.parameters.code().is_some());
+        let (lab, has_program) = (run.lab(), run.has_own_node_program());
         let rank = |(index, it): &(usize, &Self)| {
             let (promised, is_allowed) = match it.promised {
                 GuaranteeOfferStatus::Offered | GuaranteeOfferStatus::OfferedOnceFaultsHeal => (0, false),
@@ -322,7 +322,7 @@ fn is_tolerated_by_default(run: &Run, trace: &Trace, violated: &Violated) -> boo
     let with_defaults =
         || attribute_violation(&Run::new(run.lab()), trace, violated.id, violated.violation.event);
     matches!(violated.promised, GuaranteeOfferStatus::Outside(_))
-        && run.lab().code(&run.parameters).is_none()
+        && !run.lab().has_node_program(&run.parameters)
         && with_defaults() == ViolationCause::SimulatorBug
 }
 

@@ -12,6 +12,9 @@ use sim::trace::timeline_data::ExecutedCommand;
 use sim::trace::{EventKind, Trace};
 use std::sync::{Arc, Mutex, PoisonError};
 
+/// The ID of the guarantee that an SQL script states for itself.
+const SCRIPT_INVARIANT: &str = "script-invariant";
+
 /// The IDs of the labs that come from other crates than Potholes's own.
 static THIRD_PARTY_LAB_IDS: Mutex<Vec<&'static str>> = Mutex::new(Vec::new());
 
@@ -185,7 +188,12 @@ fn attribute_among(
     };
     match claim.and_then(|claim| find_command_outside_fault_model(run, claim, guarantee, &terms, &commands)) {
         Some(outside) => outside,
-        None if run.parameters.code().is_some() => ViolationCause::UserProgramBug,
+        // A script answers only for its own invariant, and the database for the rest.
+        None if run.has_own_node_program()
+            || run.parameters.code().is_some() && guarantee == SCRIPT_INVARIANT =>
+        {
+            ViolationCause::UserProgramBug
+        }
         None => commands
             .iter()
             .find_map(unsupported)
@@ -448,7 +456,7 @@ pub(crate) fn injected_bugs_enabled_up_to(
 pub(crate) fn is_planted(run: &Run, pothole: &sim::lab::Pothole) -> bool {
     let quotes_id =
         |text: &str| ['"', '\''].iter().any(|quote| text.contains(&format!("{quote}{}{quote}", pothole.id)));
-    run.parameters.code().is_none_or(|code| quotes_id(code.text()))
+    run.lab().runs_sql() || run.parameters.code().is_none_or(|code| quotes_id(code.text()))
 }
 
 fn first_untolerated_command<'a, 'b>(

@@ -211,7 +211,7 @@ pub(crate) fn is_labs_own(run: &Run, guarantee: &str) -> bool {
 /// another workload of a programmable lab, or to a requirement that the run does not ask for.
 pub fn is_relevant(run: &Run, guarantee: &str) -> bool {
     let (lab, parameters) = (run.lab(), &run.parameters);
-    if lab.code(parameters).is_none() {
+    if !lab.has_node_program(parameters) {
         return true;
     }
     let Ok((index, _)) = parameters.find("workload") else {

@@ -129,7 +129,7 @@ fn exemption(run: &Run, client: ActorId, request: &Command) -> Option<String> {
     let Command::LabCommand { verb, words, .. } = request else { return None };
 
     // A program's clients never try another node. The user's own program may support any request.
-    if lab.code(parameters).is_some() {
+    if lab.has_node_program(parameters) {
         let reason =
             lab.unsupported_request(parameters, verb, words).filter(|_| parameters.code().is_none())?;
         return Some(format!("Not guaranteed for an unsupported request: {reason}."));

@@ -70,7 +70,7 @@ impl MissingClaim {
     }
 
     fn explain_without_remedy(&self) -> String {
-        if self.lab.code(&self.parameters).is_some() {
+        if self.lab.has_node_program(&self.parameters) {
             return "Neither this task nor the program asks for it.".to_owned();
         }
 
@@ -123,7 +123,7 @@ impl MissingClaim {
     /// The other values of the lab's switches and choices, and 1 for a count that is 0 by default. A pothole is no remedy.
     /// A programmable lab has no options, because its guarantees depend on the task, which is not the user's to change.
     fn options(&self) -> Vec<Change> {
-        if self.lab.code(&self.parameters).is_some() {
+        if self.lab.has_node_program(&self.parameters) {
             return Vec::new();
         }
         let mut options = Vec::new();

@@ -48,7 +48,7 @@ impl Bug {
     fn runs(&self) -> [Run; 2] {
         let program = &read(&format!("bugs/{}.{}", self.value("program"), self.1.extension()));
         let (correct, buggy) = match self.1 {
-            Language::Rhai => (self.value("correct"), self.value("buggy")),
+            Language::Rhai | Language::Sql => (self.value("correct"), self.value("buggy")),
             Language::Python => (self.value("correct in Python"), self.value("buggy in Python")),
         };
         assert_eq!(program.matches(correct).count(), 1, "{}", self.name());

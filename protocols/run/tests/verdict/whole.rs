@@ -232,5 +232,5 @@ fn every_labs_history_can_be_read_back() {
         };
         assert_eq!(read, execution.trace().timeline.operations.len(), "{id}");
     }
-    assert_eq!(without_model, ["documents", "saga", "clocks", "snapshot", "blocks", "swim"]);
+    assert_eq!(without_model, ["documents", "saga", "isolation", "clocks", "snapshot", "blocks", "swim"]);
 }

@@ -11,6 +11,8 @@ pub const MAX_PARTITION_GROUPS: usize = 64;
 pub const MAX_LAB_COMMAND_ARGS: usize = 16;
 /// The maximum length of a lab-specific command's argument or of a value in `set`, in characters.
 pub const MAX_ARG_CHARS: usize = 64;
+/// The maximum length of the statement in a `sql` command, in characters.
+pub const MAX_STATEMENT_CHARS: usize = 1_000;
 /// The largest factor by which a command can slow down an actor or a disk, as in `slow n1 10000x`.
 pub const MAX_SLOWDOWN_FACTOR: u32 = 10_000;
 /// The upper limit for the counts in a command: the number of messages in `drop next`, the `#N` of a message selector and the

@@ -4,7 +4,7 @@
 use super::error::excerpt;
 use super::limits::{
     MAX_ARG_CHARS, MAX_COMMAND_BYTES, MAX_COUNT_ARGUMENT, MAX_LAB_COMMAND_ARGS, MAX_LINK_BYTES_PER_SECOND,
-    MAX_PARTITION_GROUPS,
+    MAX_PARTITION_GROUPS, MAX_STATEMENT_CHARS,
 };
 use super::word_cursor::{WordCursor, is_valid_name};
 use super::{
@@ -13,7 +13,11 @@ use super::{
 };
 use crate::command::moves::{self, ModeCommand};
 use crate::time::RunPosition;
+use std::sync::Arc;
 use text::spelling::closest_match;
+
+/// The lab command whose argument is the rest of its line.
+const SQL_COMMAND: &str = "sql";
 
 /// Parses one command.
 ///
@@ -305,6 +309,12 @@ fn parse_lab_command(name: &str, rest: &str) -> Result<Command, CommandError> {
     let Some((who, read)) = ActorSelector::parse_role_prefix(&words).or(who) else {
         return Err(CommandError::Whom { word: excerpt(name), near: suggestion() });
     };
+    if name == SQL_COMMAND && read == 1 {
+        let statement =
+            rest.trim_start().split_once(char::is_whitespace).map_or("", |(_, statement)| statement);
+        return Ok(Command::LabCommand { verb: name.into(), who, words: parse_statement(statement)? });
+    }
+
     let mut kept = Vec::new();
     for (place, word) in (2..).zip(words).skip(read) {
         if kept.len() == MAX_LAB_COMMAND_ARGS {
@@ -322,6 +332,24 @@ fn parse_lab_command(name: &str, rest: &str) -> Result<Command, CommandError> {
         kept.push(word.into());
     }
     Ok(Command::LabCommand { verb: name.into(), who, words: kept })
+}
+
+/// Keeps an SQL statement as one argument, because its spaces may be inside quotes.
+fn parse_statement(text: &str) -> Result<Vec<Arc<str>>, CommandError> {
+    let text = text.replace(|letter: char| letter.is_control() && letter.is_whitespace(), " ");
+    let text = text.trim().trim_end_matches([';', ' ']);
+
+    let reason = match () {
+        () if text.contains(';') => "send one statement at a time, without “;” inside it".to_owned(),
+        () if text.contains(char::is_control) => {
+            "the statement has a control character. Remove it".to_owned()
+        }
+        () if text.chars().count() > MAX_STATEMENT_CHARS => {
+            format!("a statement can have at most {MAX_STATEMENT_CHARS} characters")
+        }
+        () => return Ok(Vec::from_iter((!text.is_empty()).then(|| text.into()))),
+    };
+    Err(CommandError::Verb { verb: SQL_COMMAND.to_owned(), reason })
 }
 
 /// Whether `word` is a valid free-form argument, such as a client's value. `;` is excluded because it separates commands.

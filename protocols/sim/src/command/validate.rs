@@ -61,7 +61,7 @@ pub(crate) fn built_in_program_refusal<P: Protocol>(
     verb: &str,
     words: &[Arc<str>],
 ) -> Option<String> {
-    P::code(parameters).filter(|_| parameters.code().is_none())?;
+    P::code(parameters).filter(|_| parameters.code().is_none() && !P::RUNS_SQL)?;
     P::unsupported_request(&P::settings(parameters), verb, words)
 }
 

@@ -376,6 +376,14 @@ pub trait Lab: Sync + Send {
     fn code(&self, _parameters: &Parameters) -> Option<&'static str> {
         None
     }
+    /// Whether the lab's [code](Lab::code) is an SQL script for its clients.
+    fn runs_sql(&self) -> bool {
+        false
+    }
+    /// Whether the lab's [code](Lab::code) is a program for its nodes.
+    fn has_node_program(&self, parameters: &Parameters) -> bool {
+        self.code(parameters).is_some() && !self.runs_sql()
+    }
     /// The functions available to a program that the user writes for the lab's nodes, as `(syntax, description)` pairs. Empty if
     /// the lab's nodes do not run a program.
     fn code_words(&self) -> &'static [(&'static str, &'static str)] {
@@ -588,6 +596,9 @@ impl<P: Protocol> Lab for ProtocolLab<P> {
     }
     fn code(&self, parameters: &Parameters) -> Option<&'static str> {
         P::code(parameters)
+    }
+    fn runs_sql(&self) -> bool {
+        P::RUNS_SQL
     }
     fn code_words(&self) -> &'static [(&'static str, &'static str)] {
         P::INFO.code_words

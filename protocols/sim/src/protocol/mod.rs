@@ -204,6 +204,9 @@ pub trait Protocol: Clone + Send + Sync + Debug + 'static {
     /// nodes' [views](Protocol::view).
     const NODE_COMPARATOR: Option<crate::lab::compare::NodeComparator<Self::Actor>> = None;
 
+    /// Whether the lab's [code](Protocol::code) is an SQL script for its clients, and not a program for its nodes.
+    const RUNS_SQL: bool = false;
+
     /// The definitions of the lab's parameters. The switches that enable potholes (planted bugs) come last.
     fn parameters() -> &'static [Parameter] {
         Self::INFO.parameters

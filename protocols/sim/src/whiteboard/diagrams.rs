@@ -338,6 +338,7 @@ impl Diagram {
                     items.extend(&set.members);
                 }
             }
+            Diagram::Transcript(transcript) => items.extend(transcript.items()),
             Diagram::TokenRing(ring) => {
                 items.extend(ring.tokens.iter().map(|token| &token.item));
                 items.extend(ring.keys.iter().map(|key| &key.item));

@@ -14,6 +14,7 @@ mod partitions;
 mod request;
 mod token_ring;
 mod trace_so_far;
+mod transcript;
 
 pub use brackets::{Bracket, Brackets};
 pub use composition::{Frame, ItemIcon, NestedSet, Outline};
@@ -25,6 +26,7 @@ pub use handle::{Handle, HandleEdit, HandleUnit};
 pub use request::PanelRequest;
 pub use token_ring::{RingKey, RingToken, TokenChange, TokenRing};
 pub use trace_so_far::{TraceSoFar, Violation};
+pub use transcript::{Transcript, TranscriptColumn};
 
 use crate::ids::{ActorId, EventId, MessageId};
 
@@ -123,6 +125,8 @@ pub enum Diagram {
     Frames(Vec<Frame>),
     /// Sets within sets, from the outermost to the innermost. They suit a hierarchy of guarantees.
     NestedSets(Vec<NestedSet>),
+    /// The requests of several clients, side by side. It suits SQL sessions.
+    Transcript(Transcript),
 }
 
 /// How a diagram item is drawn. Do not rely on the style alone to convey meaning: the item's text must convey it too.
@@ -173,6 +177,15 @@ pub enum ClickAction {
     RunCommand(String),
     /// Asks the user for text, and runs this command with the text in place of `{}`. The item's tooltip is used as the prompt.
     PromptForCommand(String),
+    /// Starts the run again, without its commands and with these `SETTING=VALUE` assignments.
+    RestartWith(Vec<String>),
+}
+
+impl ClickAction {
+    /// Whether a click changes the run.
+    pub fn is_button(&self) -> bool {
+        !matches!(self, Self::Nothing | Self::SelectActor(_))
+    }
 }
 
 /// A labelled element of a diagram: a cell, a bar, a pointer, a line in a box.

@@ -2,7 +2,7 @@
 
 use actions::within::Within;
 use eframe::egui::{Align2, Rect, Vec2, pos2, vec2};
-use sim::whiteboard::{ClickAction, DiagramItem, Graph, GraphCard, ItemStyle};
+use sim::whiteboard::{DiagramItem, Graph, GraphCard, ItemStyle};
 
 use crate::whiteboard::diagram_painter::{self, DiagramPainter, LABEL_LINE_HEIGHT};
 
@@ -93,8 +93,7 @@ fn draw_line<'a>(pen: &mut DiagramPainter<'_, 'a>, place: Rect, line: &'a Diagra
         pen.draw_box(place, line.style);
     }
 
-    let is_button = line.style == ItemStyle::Plain
-        && matches!(line.click_action, ClickAction::RunCommand(_) | ClickAction::PromptForCommand(_));
+    let is_button = line.style == ItemStyle::Plain && line.click_action.is_button();
     let colour = if is_button { pen.painter.palette.accent } else { pen.text_colour_in_box(line.style) };
     let indent = SIDE_PADDING - LINE_INSET;
     pen.draw_first_line(

@@ -60,13 +60,24 @@ pub(super) fn show_debug_button(ui: &mut Ui, state: &State, actions: &mut Vec<Ac
     }
 }
 
+/// Whether “Test” tries every interleaving of a script. An assignment runs its own tests instead.
+pub(super) fn checks_interleavings(state: &State) -> bool {
+    state.lab().runs_sql() && !state.is_program_challenge()
+}
+
 /// Shows “Test” and “Run it”. If `is_narrow`, it shows only “Run it” while there are changes, and otherwise only “Test”.
 pub(super) fn show_program_run_buttons(
     ui: &mut Ui,
+    state: &State,
     buffer: &EditorBuffer,
     is_narrow: bool,
 ) -> Option<EditorButtonAction> {
-    let test = Button::primary("Test").tooltip("Search for a run in which this program fails.");
+    let test = match checks_interleavings(state) {
+        true => {
+            Button::primary("Is my code safe?").tooltip("Try every interleaving at each isolation level.")
+        }
+        false => Button::primary("Test").tooltip("Search for a run in which this program fails."),
+    };
     // If it were disabled, a click right after the keystroke that ends a syntax error could be lost.
     let tests = !(is_narrow && buffer.is_modified()) && test.show(ui).clicked();
     if is_narrow && !buffer.is_modified() {
@@ -130,7 +141,7 @@ pub(super) fn show_program_menu(
     }
     let finds = ui.button("Find and replace").clicked();
     let save =
-        ui.button("Save to a file").on_hover_text("To open a .py or .rhai file, drop it on the window");
+        ui.button("Save to a file").on_hover_text("To open a .py, .rhai or .sql file, drop it on the window");
     let zips = files::has_headers(&buffer.text) && ui.button("Save the files as a zip").clicked();
     finds
         .then_some(EditorButtonAction::Find)

@@ -1,4 +1,4 @@
-//! The language references: `web/manual/python.md` and `web/manual/rhai.md`.
+//! The language references: `web/manual/python.md`, `web/manual/rhai.md` and the syntax in `web/manual/isolation.md`.
 
 mod markdown;
 
@@ -15,8 +15,12 @@ use state::downloads::{DownloadableText, text_file};
 use crate::panels::loading;
 use markdown::{Block, Span, plain_text};
 
-const PYTHON_REFERENCE: DownloadableText = text_file!("reference/python.txt");
-const RHAI_REFERENCE: DownloadableText = text_file!("reference/rhai.txt");
+/// Each language, with the title of its tab and its reference.
+static REFERENCES: [(Language, &str, DownloadableText); 3] = [
+    (Language::Python, "Python nodes", text_file!("reference/python.txt")),
+    (Language::Rhai, "Rhai nodes", text_file!("reference/rhai.txt")),
+    (Language::Sql, "SQL scripts", text_file!("reference/sql.txt")),
+];
 /// The languages that a table can compare with Rhai, in the order of its columns.
 const COMPARISON_TABLE_LANGUAGES: [&str; 2] = ["Python", "JavaScript"];
 /// The minimum page width, in points, at which the reference compares Rhai with both other languages side by side. A narrower
@@ -24,10 +28,11 @@ const COMPARISON_TABLE_LANGUAGES: [&str; 2] = ["Python", "JavaScript"];
 const MIN_WIDTH_FOR_FULL_COMPARISON: f32 = 680.0;
 const MAX_PAGE_WIDTH: f32 = 900.0;
 
-/// The state of the reference page for the languages in which learners write node programs.
+/// The state of the reference page for the languages in which learners write programs.
 #[derive(Default)]
 pub(crate) struct LanguageReferencePage {
-    shows_rhai: bool,
+    /// An index into [`REFERENCES`].
+    shown: usize,
     blocks: Vec<Block>,
     /// The language to compare with Rhai when the page is too narrow to show both, as an index into
     /// [`COMPARISON_TABLE_LANGUAGES`].
@@ -37,7 +42,7 @@ pub(crate) struct LanguageReferencePage {
 impl LanguageReferencePage {
     /// Chooses the language that the page describes.
     pub fn select(&mut self, language: Language) {
-        self.shows_rhai = language == Language::Rhai;
+        self.shown = REFERENCES.iter().position(|(other, ..)| *other == language).unwrap_or_default();
         self.blocks.clear();
     }
 
@@ -59,19 +64,15 @@ impl LanguageReferencePage {
             return is_closed;
         }
         if let Some(index) =
-            widgets::tab_bar(ui, &["Python nodes", "Rhai nodes"], usize::from(self.shows_rhai))
+            widgets::tab_bar(ui, &REFERENCES.each_ref().map(|(_, title, _)| *title), self.shown)
         {
-            self.select([Language::Python, Language::Rhai][index]);
+            self.select(REFERENCES[index].0);
         }
-        let (language, reference) = if self.shows_rhai {
-            (Language::Rhai, RHAI_REFERENCE)
-        } else {
-            (Language::Python, PYTHON_REFERENCE)
-        };
+        let (language, _, ref reference) = REFERENCES[self.shown];
         if self.blocks.is_empty() {
             self.blocks = run::on_demand::call(|| markdown::parse(reference.text()));
         }
-        let is_narrow = self.shows_rhai && ui.available_width() < MIN_WIDTH_FOR_FULL_COMPARISON;
+        let is_narrow = language == Language::Rhai && ui.available_width() < MIN_WIDTH_FOR_FULL_COMPARISON;
         if is_narrow {
             self.compared_language_index =
                 widgets::segmented_control(ui, &COMPARISON_TABLE_LANGUAGES, self.compared_language_index)

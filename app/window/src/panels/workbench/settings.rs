@@ -31,6 +31,7 @@ const MAIN_SETTINGS: &[(&str, &[&str])] = &[
     ("sharding", &["servers", "placement"]),
     ("index", &["index_servers", "backoff"]),
     ("2pc", &["shards", "cooperative"]),
+    ("isolation", &["script", "level"]),
     ("percolator", &["shards", "isolation"]),
     ("spanner", &["replicas", "uncertainty"]),
     ("resilience", &["services", "max_attempts", "guard"]),

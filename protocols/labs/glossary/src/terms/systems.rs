@@ -36,7 +36,7 @@ pub(super) const TERMS: &[Term] = &[
     define_term("Amazon S3", "index",
         "Amazon's object storage service, which relies on an index subsystem to locate each object.")
         .with_synonyms("S3").with_lesson("restart-of-hours"),
-    define_term("PostgreSQL", "chain percolator functions",
+    define_term("PostgreSQL", "isolation chain percolator functions",
         "A relational database that uses MVCC and streams its write-ahead log to standbys, asynchronously by default.")
         .with_synonyms("Postgres").with_lesson("primary-dies"),
     define_term("MySQL", "chain derived",

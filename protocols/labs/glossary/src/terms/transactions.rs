@@ -4,7 +4,7 @@ use crate::{Term, define_term};
 
 #[rustfmt::skip]
 pub(super) const TERMS: &[Term] = &[
-    define_term("transaction", "percolator 2pc spanner yours log",
+    define_term("transaction", "percolator 2pc spanner yours log isolation",
         "A group of reads and writes that either commits as a whole or has no effect.")
         .with_lesson("whole-or-not"),
     define_term("ACID", "2pc saga",
@@ -13,10 +13,10 @@ pub(super) const TERMS: &[Term] = &[
     define_term("atomicity", "2pc saga yours",
         "The guarantee that either all of a transaction takes effect or none of it does.")
         .with_synonyms("atomic").with_informal_names("all or nothing").with_lesson("whole-or-not"),
-    define_term("commit", "2pc percolator",
+    define_term("commit", "2pc percolator isolation",
         "To make a transaction's writes permanent and visible to others.")
         .with_lesson("coordinator-gone"),
-    define_term("abort", "2pc percolator",
+    define_term("abort", "2pc percolator isolation",
         "To end a transaction and discard its writes.")
         .with_synonyms("rollback, roll back").with_lesson("coordinator-gone"),
     define_term("atomic commit", "2pc spanner percolator",
@@ -49,13 +49,13 @@ pub(super) const TERMS: &[Term] = &[
     define_term("cooperative termination", "2pc",
         "A procedure in which an in-doubt participant asks the other participants for the outcome when the coordinator is unreachable.")
         .with_synonyms("termination protocol").with_lesson("coordinator-gone"),
-    define_term("lock", "2pc percolator spanner lock",
+    define_term("lock", "2pc percolator spanner lock isolation",
         "A claim on a resource that makes conflicting operations wait or fail until it is released.")
         .with_lesson("coordinator-gone"),
     define_term("two-phase locking", "2pc spanner",
         "Concurrency control in which a transaction locks everything that it reads or writes, and acquires no lock after releasing one.")
         .with_synonyms("2PL, pessimistic locking").with_lesson("two-phase-locking"),
-    define_term("deadlock", "2pc spanner",
+    define_term("deadlock", "2pc spanner isolation",
         "A cycle of transactions that each wait for a lock held by the next, so that none can proceed.")
         .with_lesson("two-phase-locking"),
     define_term("wait-die", "2pc",
@@ -85,24 +85,24 @@ pub(super) const TERMS: &[Term] = &[
     define_term("isolation", "percolator saga",
         "The degree to which concurrent transactions are prevented from seeing each other's unfinished work.")
         .with_lesson("undoing"),
-    define_term("isolation level", "percolator",
+    define_term("isolation level", "isolation percolator",
         "A named guarantee that says which anomalies concurrent transactions may experience.")
         .with_lesson("write-skew"),
-    define_term("read uncommitted", "percolator",
+    define_term("read uncommitted", "isolation percolator",
         "The weakest isolation level. It prevents transactions from interleaving their writes, but allows dirty reads."),
-    define_term("read committed", "percolator",
+    define_term("read committed", "isolation percolator",
         "The isolation level at which a transaction reads only committed data, though two reads of one item may differ.")
-        .with_lesson("write-skew"),
+        .with_lesson("lost-updates"),
     define_term("read atomic", "percolator",
         "The guarantee that a transaction sees either all or none of another transaction's writes.")
         .with_synonyms("atomic visibility"),
-    define_term("repeatable read", "percolator",
+    define_term("repeatable read", "isolation percolator",
         "The isolation level at which items that a transaction has read do not change until it ends. PostgreSQL uses this name for snapshot isolation.")
-        .with_lesson("write-skew"),
-    define_term("snapshot isolation", "percolator",
+        .with_lesson("read-skew"),
+    define_term("snapshot isolation", "percolator isolation",
         "The isolation level at which each transaction reads from one consistent snapshot, and two concurrent transactions that write the same item cannot both commit.")
         .with_synonyms("SI").with_lesson("write-skew"),
-    define_term("serializability", "percolator spanner",
+    define_term("serializability", "percolator spanner isolation",
         "The guarantee that transactions have the same result as if they had run one at a time, in some order.")
         .with_synonyms("serializable").with_lesson("serializable-yet-stale"),
     define_term("strict serializability", "spanner percolator 2pc clocks yours",
@@ -120,28 +120,28 @@ pub(super) const TERMS: &[Term] = &[
     define_term("circular information flow", "percolator",
         "An anomaly in which transactions depend on each other's writes in a cycle.")
         .with_synonyms("G1c"),
-    define_term("phantom read", "percolator",
+    define_term("phantom read", "isolation percolator",
         "An anomaly in which the set of rows that match a transaction's query changes, because a concurrent transaction inserts, updates or deletes rows.")
-        .with_synonyms("phantom").with_lesson("write-skew"),
-    define_term("dirty read", "saga percolator",
+        .with_synonyms("phantom").with_lesson("double-booking"),
+    define_term("dirty read", "saga percolator isolation",
         "A read of data written by a transaction that has not finished and may still be undone.")
         .with_lesson("undoing"),
-    define_term("read skew", "percolator 2pc",
+    define_term("read skew", "isolation percolator 2pc",
         "An anomaly in which a transaction sees some data from before another transaction's commit and some from after it.")
         .with_synonyms("non-repeatable read, fractured read").with_lesson("two-phase-locking"),
-    define_term("lost update", "lock percolator",
+    define_term("lost update", "isolation lock percolator",
         "An anomaly in which two clients read and then write the same item, so that one overwrites the other's change without having seen it.")
         .with_lesson("lock-expired"),
-    define_term("write skew", "percolator",
+    define_term("write skew", "percolator isolation",
         "An anomaly in which two concurrent transactions read the same data and write different items, together violating a constraint that each one checked.")
         .with_lesson("write-skew"),
     define_term("write-write conflict", "percolator",
         "Two concurrent transactions writing the same item. Under snapshot isolation, one of them must abort.")
         .with_synonyms("first committer wins").with_lesson("write-skew"),
-    define_term("read-write conflict", "percolator",
+    define_term("read-write conflict", "percolator isolation",
         "One transaction reading an item that a concurrent transaction overwrites. The reader must come first in any serial order.")
         .with_synonyms("anti-dependency").with_lesson("write-skew"),
-    define_term("MVCC", "percolator spanner",
+    define_term("MVCC", "percolator spanner isolation",
         "Keeping several timestamped versions of each item, so that transactions can read a consistent snapshot without blocking writers.")
         .with_synonyms("multi-version concurrency control").with_lesson("write-skew"),
     define_term("optimistic concurrency control", "optimistic-concurrency percolator",
@@ -258,9 +258,15 @@ pub(super) const TERMS: &[Term] = &[
     define_term("intermediate read", "yours",
         "A read of a value that its writer later overwrites in the same transaction.")
         .with_lesson("available-transactions"),
-    define_term("serializable snapshot isolation", "percolator",
+    define_term("serializable snapshot isolation", "percolator isolation",
         "Snapshot isolation that also tracks read-write conflicts, and aborts a transaction that could complete a cycle.")
         .with_synonyms("SSI").with_lesson("write-skew"),
+    define_term("interleaving", "isolation",
+        "One order in which the statements of concurrent transactions can run, with each transaction's own in sequence.")
+        .with_lesson("lost-updates"),
+    define_term("serialization failure", "isolation",
+        "The error with which a database aborts a transaction that its isolation level cannot allow. The application must retry the whole transaction.")
+        .with_synonyms("40001").with_lesson("serializable-retries"),
     define_term("contention", "yours",
         "Competition between concurrent operations for the same data, which makes them wait or retry.")
         .with_lesson("log-on-lin-kv"),

@@ -1,14 +1,16 @@
-//! Infers the dependencies among a history's committed transactions.
+//! Infers the dependencies among some of a history's transactions.
 
-use super::{
-    Anomaly, AnomalyKind, Dependency, DependencyKind, Ending, History, ObservedQuery, TransactionIndex,
-};
+use super::{Access, Dependency, DependencyKind, History, ObservedQuery, Transaction, TransactionIndex};
 use crate::Value;
 use crate::observation::RowVersion;
 use crate::syntax::{Action, Name, Query, Scope};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
+#[derive(Default)]
 pub(super) struct Inferred {
+    /// The reads of versions that were not committed at the time, whatever became of the reader.
+    pub dirty_reads: Vec<Dependency>,
     pub certain: Vec<Dependency>,
     /// For each row that a query may have missed in several ways, the dependencies of each way.
     pub choices: Vec<Vec<Vec<Dependency>>>,
@@ -17,111 +19,145 @@ pub(super) struct Inferred {
 /// A row's table and number.
 type RowKey<'a> = (&'a Name, u32);
 
-/// What one committed transaction left in a row.
+/// What one transaction left in a row.
 struct Installed<'a> {
     writer: TransactionIndex,
     committed: u32,
     /// `None` if it deleted the row.
     version: Option<&'a RowVersion>,
+    /// The columns that it set, each with whether the new value does not depend on the old one.
+    assigned: Vec<(&'a Name, bool)>,
 }
 
 struct Inference<'a> {
     history: &'a History,
-    /// Each row's committed versions, in the order of their commits.
+    /// Each row's versions, in order.
     rows: BTreeMap<RowKey<'a>, Vec<Installed<'a>>>,
     /// The writer of every version, committed or not, by its table and number.
     writers: BTreeMap<(&'a Name, u32), TransactionIndex>,
     inferred: Inferred,
 }
 
-/// A read of uncommitted data is an anomaly by itself.
-pub(super) fn infer(history: &History) -> Result<Inferred, Anomaly> {
-    let inferred = Inferred { certain: Vec::new(), choices: Vec::new() };
-    let mut inference = Inference { history, rows: BTreeMap::new(), writers: BTreeMap::new(), inferred };
-    inference.collect_writes();
+/// Only the transactions that pass the test `counts` are taken to have committed.
+pub(super) fn infer(history: &History, counts: &dyn Fn(&Transaction) -> bool) -> Inferred {
+    let mut inference =
+        Inference { history, rows: BTreeMap::new(), writers: BTreeMap::new(), inferred: Inferred::default() };
+    inference.collect_writes(counts);
 
     for (reader, transaction) in history.transactions.iter().enumerate() {
-        if matches!(transaction.ending, Some(Ending::Committed(_))) {
-            for (number, observed) in transaction.queries.iter().enumerate() {
-                inference.add_item_reads(reader, observed)?;
+        for (number, observed) in transaction.queries.iter().enumerate() {
+            inference.add_dirty_reads(reader, observed);
+            if counts(transaction) {
+                inference.add_item_reads(reader, observed);
                 inference.add_predicate_reads(reader, observed, &transaction.queries[..number]);
             }
         }
     }
-    Ok(inference.inferred)
+    inference.inferred
 }
 
 fn dependency(
-    from: TransactionIndex,
-    to: TransactionIndex,
+    [from, to]: [TransactionIndex; 2],
     kind: DependencyKind,
     (table, row): RowKey<'_>,
+    access: &Access,
 ) -> Dependency {
-    Dependency { from, to, kind, table: table.clone(), row, is_predicate: false }
+    Dependency { from, to, kind, table: table.clone(), row, access: access.clone() }
+}
+
+/// The versions that a query read, each with its row.
+fn reads(observed: &ObservedQuery) -> impl Iterator<Item = (RowKey<'_>, &RowVersion)> {
+    observed
+        .accesses
+        .iter()
+        .filter_map(|access| Some(((&observed.query.table, access.row), access.read.as_ref()?)))
 }
 
 impl<'a> Inference<'a> {
-    fn collect_writes(&mut self) {
+    fn collect_writes(&mut self, counts: &dyn Fn(&Transaction) -> bool) {
         for (writer, transaction) in self.history.transactions.iter().enumerate() {
-            let writes = transaction
-                .queries
-                .iter()
-                .filter(|observed| !matches!(observed.query.action, Action::Select { .. }));
-            let accesses = writes.flat_map(|observed| {
-                observed.accesses.iter().map(move |access| (&observed.query.table, access))
-            });
-            for (table, access) in accesses {
-                let version = access.written.as_ref();
-                self.writers.extend(version.map(|version| ((table, version.number), writer)));
+            for ObservedQuery { query, accesses, .. } in
+                transaction.queries.iter().map(|observed| &**observed)
+            {
+                let assignments = match &query.action {
+                    Action::Select { .. } => continue,
+                    Action::Update(assignments) => &assignments[..],
+                    Action::Insert { .. } | Action::Delete => &[],
+                };
 
-                let Some(Ending::Committed(committed)) = transaction.ending else { continue };
-                let installed = self.rows.entry((table, access.row)).or_default();
-                installed.pop_if(|earlier| earlier.writer == writer);
-                installed.push(Installed { writer, committed, version });
+                for access in accesses {
+                    let version = access.written.as_ref();
+                    self.writers.extend(version.map(|version| ((&query.table, version.number), writer)));
+                    if !counts(transaction) {
+                        continue;
+                    }
+
+                    let installed = self.rows.entry((&query.table, access.row)).or_default();
+                    let earlier = installed.pop_if(|earlier| earlier.writer == writer);
+                    let mut assigned = earlier.map(|earlier| earlier.assigned).unwrap_or_default();
+                    assigned.extend(
+                        assignments.iter().map(|(column, value)| (column, !value.mentions_column(column))),
+                    );
+                    installed.push(Installed {
+                        writer,
+                        committed: transaction.commit_time().unwrap_or(u32::MAX),
+                        version,
+                        assigned,
+                    });
+                }
             }
         }
 
-        // A commit can unblock a statement that commits by itself at the same moment. That one's version is the later.
         for (key, installed) in &mut self.rows {
-            installed
-                .sort_by_key(|one| (one.committed, one.version.map_or(u32::MAX, |version| version.number)));
-            let overwrites = installed
-                .array_windows()
-                .map(|[one, next]| dependency(one.writer, next.writer, DependencyKind::WriteWrite, *key));
-            self.inferred.certain.extend(overwrites);
+            installed.sort_by_key(|one| one.version.map_or(u32::MAX, |version| version.number));
+            for [one, next] in installed.array_windows() {
+                let was_set = |column| one.assigned.iter().any(|(other, _)| *other == column);
+                let is_blind = next.assigned.iter().any(|(column, is_blind)| *is_blind && was_set(*column));
+                let ends = [one.writer, next.writer];
+                self.inferred.certain.push(dependency(
+                    ends,
+                    DependencyKind::WriteWrite,
+                    *key,
+                    &Access::Overwrite { is_blind },
+                ));
+            }
         }
     }
 
-    fn add_item_reads(
-        &mut self,
-        reader: TransactionIndex,
-        observed: &'a ObservedQuery,
-    ) -> Result<(), Anomaly> {
-        let table = &observed.query.table;
-        for (row, read) in
-            observed.accesses.iter().filter_map(|access| Some((access.row, access.read.as_ref()?)))
-        {
-            let writer = self.writers.get(&(table, read.number)).copied();
-            if writer == Some(reader) {
+    fn add_dirty_reads(&mut self, reader: TransactionIndex, observed: &'a ObservedQuery) {
+        for (key, read) in reads(observed) {
+            let Some(writer) = self.writers.get(&(key.0, read.number)).filter(|writer| **writer != reader)
+            else {
                 continue;
-            }
-
-            let installed = self.rows.get(&(table, row)).map_or(&[][..], Vec::as_slice);
-            let reads_from =
-                writer.map(|writer| dependency(writer, reader, DependencyKind::WriteRead, (table, row)));
-            let Some(position) = installed.iter().position(|one| one.version == Some(read)) else {
-                let has_committed = installed.iter().any(|one| Some(one.writer) == writer);
-                let kind = if has_committed { AnomalyKind::IntermediateRead } else { AnomalyKind::DirtyRead };
-                return Err(Anomaly { kind, evidence: Vec::from_iter(reads_from) });
             };
+            if self.history.transactions[*writer].commit_time().is_none_or(|time| time > observed.completed) {
+                self.inferred.dirty_reads.push(dependency(
+                    [*writer, reader],
+                    DependencyKind::WriteRead,
+                    key,
+                    &Access::Read,
+                ));
+            }
+        }
+    }
+
+    fn add_item_reads(&mut self, reader: TransactionIndex, observed: &'a ObservedQuery) {
+        let is_plain = matches!(observed.query.action, Action::Select { for_update: false, .. });
+        let access = if is_plain { Access::Read } else { Access::LockingRead };
+
+        for (key, read) in reads(observed) {
+            let installed = self.rows.get(&key).map_or(&[][..], Vec::as_slice);
+            let position = installed.iter().position(|one| one.version == Some(read) && one.writer != reader);
+            let Some(position) = position else { continue };
 
             let overwriter =
                 installed.get(position + 1).map(|next| next.writer).filter(|next| *next != reader);
+            let sees =
+                dependency([installed[position].writer, reader], DependencyKind::WriteRead, key, &access);
             let misses =
-                overwriter.map(|next| dependency(reader, next, DependencyKind::ReadWrite, (table, row)));
-            self.inferred.certain.extend(reads_from.into_iter().chain(misses));
+                overwriter.map(|next| dependency([reader, next], DependencyKind::ReadWrite, key, &access));
+            self.inferred.certain.extend([sees].into_iter().chain(misses));
         }
-        Ok(())
     }
 
     /// Adds the dependencies on the rows that a query did not match. `earlier` are the reader's queries before it.
@@ -129,11 +165,11 @@ impl<'a> Inference<'a> {
         &mut self,
         reader: TransactionIndex,
         observed: &'a ObservedQuery,
-        earlier: &[ObservedQuery],
+        earlier: &[Arc<ObservedQuery>],
     ) {
         let Query { table, filter, action } = &*observed.query;
         let Some(schema) = self.history.schemas.iter().find(|schema| schema.name == *table) else { return };
-        let writes = earlier.iter().filter(|other| {
+        let writes = earlier.iter().map(|other| &**other).filter(|other| {
             other.query.table == *table && !matches!(other.query.action, Action::Select { .. })
         });
         let known = BTreeSet::from_iter(
@@ -142,7 +178,7 @@ impl<'a> Inference<'a> {
 
         if !matches!(action, Action::Insert { .. }) {
             let scope = |row| Scope { columns: &schema.columns, row, group: &[] };
-            self.add_misses(reader, observed, &known, &|row| {
+            self.add_misses(reader, observed, &Access::Search(observed.query.clone()), &known, &|row| {
                 !filter.evaluate(scope(row)).is_ok_and(|value| !value.is_true())
             });
         }
@@ -157,7 +193,7 @@ impl<'a> Inference<'a> {
                 columns.all(|column| row[column] != Value::Null && row[column] == written.values[column])
             };
             if !access.read.as_ref().is_some_and(|read| has_key(&read.values)) {
-                self.add_misses(reader, observed, &known, &has_key);
+                self.add_misses(reader, observed, &Access::KeyCheck, &known, &has_key);
             }
         }
     }
@@ -167,6 +203,7 @@ impl<'a> Inference<'a> {
         &mut self,
         reader: TransactionIndex,
         observed: &'a ObservedQuery,
+        access: &Access,
         known: &BTreeSet<u32>,
         matches: &dyn Fn(&'a [Value]) -> bool,
     ) {
@@ -175,7 +212,7 @@ impl<'a> Inference<'a> {
             self.rows.range((table, 0)..=(table, u32::MAX)).filter(|(key, _)| !known.contains(&key.1))
         {
             let is_match = |one: &Installed<'a>| one.version.is_some_and(|version| matches(&version.values));
-            match &self.ways_to_miss(reader, observed, *key, installed, is_match)[..] {
+            match &self.ways_to_miss(reader, observed, access, *key, installed, is_match)[..] {
                 [only] => self.inferred.certain.extend_from_slice(only),
                 several => self.inferred.choices.push(several.to_vec()),
             }
@@ -188,6 +225,7 @@ impl<'a> Inference<'a> {
         &self,
         reader: TransactionIndex,
         observed: &ObservedQuery,
+        access: &Access,
         key: RowKey<'_>,
         installed: &[Installed<'a>],
         matches: impl Fn(&Installed<'a>) -> bool,
@@ -218,11 +256,12 @@ impl<'a> Inference<'a> {
         }
 
         Vec::from_iter(periods.into_iter().map(|(start, end)| {
-            let sees = start.map(|start| dependency(start.writer, reader, DependencyKind::WriteRead, key));
+            let sees =
+                start.map(|start| dependency([start.writer, reader], DependencyKind::WriteRead, key, access));
             let misses = end
                 .filter(|end| end.writer != reader)
-                .map(|end| dependency(reader, end.writer, DependencyKind::ReadWrite, key));
-            sees.into_iter().chain(misses).map(|edge| Dependency { is_predicate: true, ..edge }).collect()
+                .map(|end| dependency([reader, end.writer], DependencyKind::ReadWrite, key, access));
+            sees.into_iter().chain(misses).filter(|edge| edge.from != edge.to).collect()
         }))
     }
 }

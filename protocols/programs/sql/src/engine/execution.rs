@@ -7,6 +7,9 @@ use crate::syntax::{Action, Column, Expression, IsolationLevel, Name, Query, Sch
 use crate::{Row, SqlError, SqlState, Value};
 use std::sync::Arc;
 
+/// Old versions are never discarded, so this limits a table's writes as well as its rows.
+const MAX_VERSIONS: usize = 500;
+
 pub(super) enum Progress {
     Done(Answer),
     /// The query must wait until this transaction has ended.
@@ -32,7 +35,7 @@ enum Task {
     /// Locks a version that matches the WHERE clause.
     Lock(u32),
     /// Locks the newest version of a row that has changed since the snapshot, and evaluates the WHERE clause again.
-    Recheck(u32),
+    Recheck { newer: u32, seen: u32 },
     /// Inserts the statement's row with this index.
     Insert(u32),
     /// Looks for duplicates of a new version.
@@ -75,8 +78,8 @@ impl Execution {
         while let Some(task) = self.tasks.pop() {
             let holder = match task {
                 Task::Examine(index) => self.examine(storage, index).map(|()| None)?,
-                Task::Lock(index) => self.lock(storage, index, false)?,
-                Task::Recheck(index) => self.lock(storage, index, true)?,
+                Task::Lock(index) => self.lock(storage, index, index)?,
+                Task::Recheck { newer, seen } => self.lock(storage, newer, seen)?,
                 Task::Insert(number) => self.insert(storage, number).map(|()| None)?,
                 Task::CheckKeys(index) => self.check_keys(storage, index)?,
             };
@@ -86,6 +89,17 @@ impl Execution {
             }
         }
         Ok(Progress::Done((self.reply()?, std::mem::take(&mut self.accesses))))
+    }
+
+    /// The table and the row of the next task.
+    pub fn current_row(&self, storage: &Storage) -> Option<(u32, u32)> {
+        match *self.tasks.last()? {
+            Task::Examine(index)
+            | Task::Lock(index)
+            | Task::Recheck { newer: index, .. }
+            | Task::CheckKeys(index) => Some((self.table, self.version(storage, index).row)),
+            Task::Insert(_) => None,
+        }
     }
 
     fn columns(&self) -> &[Column] {
@@ -116,7 +130,8 @@ impl Execution {
             return Ok(());
         }
 
-        if matches!(self.query.action, Action::Select { for_update: false, .. }) {
+        if matches!(self.query.action, Action::Select { for_update, .. } if !for_update || storage.potholes.ignore_for_update)
+        {
             self.record(storage, Some(index), None);
         } else {
             // PostgreSQL computes the new row before it waits for the lock, so an error in that comes first.
@@ -126,15 +141,14 @@ impl Execution {
         Ok(())
     }
 
-    /// Returns the transaction to wait for, if another holds the row.
+    /// `seen` is the version of the same row in the snapshot. Returns the transaction to wait for, if another holds the row.
     fn lock(
         &mut self,
         storage: &mut Storage,
         index: u32,
-        rechecks: bool,
+        seen: u32,
     ) -> Result<Option<TransactionId>, SqlError> {
-        let Version { ref values, deleter, locker, successor, .. } = *self.version(storage, index);
-        let row = values.clone();
+        let Version { deleter, locker, successor, .. } = *self.version(storage, index);
         if let Some(holder) =
             locker.filter(|locker| *locker != self.transaction && storage.is_active(*locker))
         {
@@ -144,20 +158,23 @@ impl Execution {
         // The row has changed since the snapshot. Read committed follows it to its newest version, and the other levels give up.
         if deleter.is_some_and(|deleter| storage.commit_time(deleter).is_some()) {
             let level = storage.transaction(self.transaction).level;
-            if level != IsolationLevel::ReadCommitted && !storage.potholes.overwrite_concurrent_updates {
+            if level != IsolationLevel::ReadCommitted {
                 let change = if successor.is_some() { "update" } else { "delete" };
                 return Err(SqlState::SerializationFailure
                     .error(format!("could not serialize access due to concurrent {change}")));
             }
-            self.tasks.extend(successor.map(Task::Recheck));
+            self.tasks.extend(successor.map(|newer| Task::Recheck { newer, seen }));
             return Ok(None);
         }
 
         // The lock stays even if the row no longer matches.
         self.version_mut(storage, index).locker = Some(self.transaction);
-        if !rechecks || self.matches(&row)? {
+
+        let read = if storage.potholes.skip_recheck { seen } else { index };
+        let row = self.version(storage, read).values.clone();
+        if read == seen || self.matches(&row)? {
             let successor = self.change(storage, index, &row)?;
-            self.record(storage, Some(index), successor);
+            self.record(storage, Some(read), successor);
         }
         Ok(None)
     }
@@ -168,10 +185,11 @@ impl Execution {
             return Ok(None);
         }
         let new_row = self.updated(row)?;
-        storage.check_write(self.transaction, self.table, false)?;
+        storage.check_write(self.transaction, self.table)?;
 
         let first_version = self.version(storage, index).row;
-        let successor = new_row.map(|values| self.append(storage, Some(first_version), values));
+        let successor =
+            new_row.map(|values| self.append(storage, Some(first_version), values)).transpose()?;
         let version = self.version_mut(storage, index);
         version.deleter = Some(self.transaction);
         version.successor = successor;
@@ -185,8 +203,8 @@ impl Execution {
         let nulls = vec![Value::Null; self.columns().len()];
         let row = assign(self.columns(), &nulls, names.into_iter().zip(&rows[number as usize]))?;
 
-        storage.check_write(self.transaction, self.table, true)?;
-        let index = self.append(storage, None, row);
+        storage.check_write(self.transaction, self.table)?;
+        let index = self.append(storage, None, row)?;
         self.record(storage, None, Some(index));
         Ok(())
     }
@@ -199,8 +217,15 @@ impl Execution {
     }
 
     /// `row` is `None` for a new row.
-    fn append(&mut self, storage: &mut Storage, row: Option<u32>, values: Row) -> u32 {
+    fn append(&mut self, storage: &mut Storage, row: Option<u32>, values: Row) -> Result<u32, SqlError> {
         let versions = &mut storage.tables[self.table as usize].versions;
+        if versions.len() == MAX_VERSIONS {
+            let message = format!(
+                "a table can hold at most {MAX_VERSIONS} row versions, old ones included. Use fewer rows"
+            );
+            return Err(SqlState::ProgramLimitExceeded.error(message));
+        }
+
         let index = versions.len() as u32;
         versions.push(Version {
             row: row.unwrap_or(index),
@@ -212,7 +237,7 @@ impl Execution {
             checked_keys: 0,
         });
         self.tasks.push(Task::CheckKeys(index));
-        index
+        Ok(index)
     }
 
     /// A key is unique across all snapshots, so this looks at every version. Returns the transaction to wait for, if the answer depends

@@ -3,32 +3,37 @@
 
 mod execution;
 mod serializable;
+mod sighting;
 mod storage;
 
-pub use storage::{Table, TransactionId, TransactionStatus, Version};
+pub use sighting::{Reason, Sighting};
+pub use storage::{Table, Transaction, TransactionId, TransactionStatus, Version};
 
 use super::syntax::{IsolationLevel, Query, Schema, Statement};
 use super::{SqlError, SqlState};
 use crate::observation::{Completion, ConnectionId, Reply, RowAccess};
 use execution::{Execution, Progress};
+use serde::Serialize;
 use std::sync::Arc;
 use storage::Storage;
 
 /// Classic mistakes that can be planted in the engine. PostgreSQL has none of them.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Potholes {
     /// A plain SELECT sees the writes of transactions that have not committed.
     pub dirty_reads: bool,
-    /// Above read committed, a write to a row that has changed since the snapshot goes ahead instead of failing.
-    pub overwrite_concurrent_updates: bool,
-    /// At serializable, an inserted row conflicts with no concurrent read, as if only existing rows could be locked.
-    pub untracked_inserts: bool,
+    /// At read committed, a statement that has waited for a row goes on with the values in its snapshot.
+    pub skip_recheck: bool,
+    /// SELECT … FOR UPDATE takes no lock.
+    pub ignore_for_update: bool,
 }
+
+const MAX_TABLES: usize = 8;
 
 /// A statement's reply, with the rows that it accessed.
 type Answer = (Reply, Vec<RowAccess>);
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 enum Session {
     #[default]
     Idle,
@@ -39,14 +44,15 @@ enum Session {
 }
 
 /// A statement that waits for another transaction to end.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 struct Waiter {
     connection: ConnectionId,
+    #[serde(skip)]
     execution: Execution,
     holder: TransactionId,
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub struct Database {
     /// The level of a transaction that chooses none.
     pub default_level: IsolationLevel,
@@ -70,13 +76,50 @@ impl Database {
         &self.storage.tables
     }
 
-    pub fn status(&self, transaction: TransactionId) -> TransactionStatus {
-        self.storage.status(transaction)
+    pub fn transaction(&self, id: TransactionId) -> &Transaction {
+        self.storage.transaction(id)
+    }
+
+    pub fn open_transaction(&self, connection: ConnectionId) -> Option<TransactionId> {
+        self.latest_transaction(connection).filter(|id| self.storage.is_active(*id))
+    }
+
+    /// The latest transaction of `connection`, which may have ended.
+    pub fn latest_transaction(&self, connection: ConnectionId) -> Option<TransactionId> {
+        self.storage
+            .transactions()
+            .rfind(|(_, transaction)| transaction.connection == connection)
+            .map(|(id, _)| id)
+    }
+
+    pub fn has_open_transaction(&self) -> bool {
+        self.storage.transactions().any(|(id, _)| self.storage.is_active(id))
+    }
+
+    /// Whether `version` is in the latest snapshot of `reader`.
+    pub fn is_visible(&self, reader: TransactionId, version: &Version) -> bool {
+        self.storage.is_visible(reader, version)
+    }
+
+    /// Whether `version` is the newest committed one of a row that has not been deleted.
+    pub fn is_current(&self, version: &Version) -> bool {
+        let has_committed = |id| self.storage.commit_time(id).is_some();
+        has_committed(version.creator) && !version.deleter.is_some_and(has_committed)
+    }
+
+    /// The index of the table and the number of the row at which `connection` is waiting.
+    pub fn awaited_row(&self, connection: ConnectionId) -> Option<(u32, u32)> {
+        let waiter = self.waiters.iter().find(|waiter| waiter.connection == connection)?;
+        waiter.execution.current_row(&self.storage)
     }
 
     /// The transaction that is blocking `connection`, if any.
     pub fn blocker(&self, connection: ConnectionId) -> Option<TransactionId> {
         self.waiters.iter().find(|waiter| waiter.connection == connection).map(|waiter| waiter.holder)
+    }
+
+    pub fn blocking_connection(&self, connection: ConnectionId) -> Option<ConnectionId> {
+        self.blocker(connection).map(|holder| self.transaction(holder).connection)
     }
 
     /// Runs a statement. Returns its completion unless it has to wait, followed by those of the statements that it has unblocked.
@@ -119,8 +162,9 @@ impl Database {
                 return Err(SqlState::InFailedTransaction.error(message));
             }
             (Session::Idle, Statement::Begin(level)) => {
-                *self.session(connection) =
-                    Session::InTransaction(self.storage.begin(level.unwrap_or(self.default_level)));
+                *self.session(connection) = Session::InTransaction(
+                    self.storage.begin(connection, level.unwrap_or(self.default_level)),
+                );
                 Reply::Done
             }
             (
@@ -157,6 +201,11 @@ impl Database {
         if self.storage.find_table(&schema.name).is_ok() {
             return Err(SqlState::DuplicateTable.error(format!("table “{}” already exists", schema.name)));
         }
+        if self.storage.tables.len() == MAX_TABLES {
+            return Err(
+                SqlState::ProgramLimitExceeded.error(format!("there can be at most {MAX_TABLES} tables"))
+            );
+        }
         self.storage.tables.push(Table { schema: schema.clone(), versions: Vec::new() });
         Ok(Reply::Done)
     }
@@ -169,7 +218,7 @@ impl Database {
     ) -> Result<Option<Answer>, SqlError> {
         let transaction = match session {
             Session::InTransaction(transaction) => transaction,
-            _ => self.storage.begin(self.default_level),
+            _ => self.storage.begin(connection, self.default_level),
         };
         let execution = Execution::start(&mut self.storage, transaction, query);
         let execution = execution.inspect_err(|_| self.storage.abort(transaction))?;

@@ -8,7 +8,7 @@ use super::storage::{Storage, TransactionId, TransactionStatus};
 use crate::syntax::IsolationLevel;
 use crate::{SqlError, SqlState};
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, serde::Serialize)]
 pub(super) struct Conflicts {
     /// Which transactions have scanned which tables. These are PostgreSQL's SIREAD locks, which block nobody and outlive a commit.
     scans: Vec<(TransactionId, u32)>,
@@ -64,12 +64,6 @@ impl Storage {
         for index in 0..self.tables[table as usize].versions.len() {
             self.fail_if_doomed(reader)?;
             let version = &self.tables[table as usize].versions[index];
-            if self.potholes.untracked_inserts
-                && version.row == index as u32
-                && !self.sees(reader, version.creator)
-            {
-                continue;
-            }
             let missed =
                 if self.is_visible(reader, version) { version.deleter } else { Some(version.creator) };
             if let Some(writer) =
@@ -82,14 +76,9 @@ impl Storage {
     }
 
     /// Records that `writer` changes a table which concurrent transactions have scanned.
-    pub fn check_write(
-        &mut self,
-        writer: TransactionId,
-        table: u32,
-        is_insert: bool,
-    ) -> Result<(), SqlError> {
+    pub fn check_write(&mut self, writer: TransactionId, table: u32) -> Result<(), SqlError> {
         self.transaction_mut(writer).has_written = true;
-        if !self.is_serializable(writer) || is_insert && self.potholes.untracked_inserts {
+        if !self.is_serializable(writer) {
             return Ok(());
         }
         self.fail_if_doomed(writer)?;

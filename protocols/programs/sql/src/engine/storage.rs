@@ -3,18 +3,20 @@
 
 use super::Potholes;
 use super::serializable::Conflicts;
+use crate::observation::ConnectionId;
 use crate::syntax::{IsolationLevel, Schema};
 use crate::{Row, SqlError, SqlState};
+use serde::Serialize;
 use std::sync::Arc;
 
 /// Transactions are numbered from 0, in the order in which they begin.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct TransactionId(pub u32);
 
 /// A number of commits. A snapshot sees exactly that many of the first.
-pub(super) type Timestamp = u32;
+pub type Timestamp = u32;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum TransactionStatus {
     Active,
     /// With its position among the commits, counted from 1.
@@ -22,8 +24,9 @@ pub enum TransactionStatus {
     Aborted,
 }
 
-#[derive(Clone, Debug)]
-pub(super) struct Transaction {
+#[derive(Clone, Debug, Serialize)]
+pub struct Transaction {
+    pub connection: ConnectionId,
     pub level: IsolationLevel,
     pub status: TransactionStatus,
     /// The snapshot of its latest query. Above read committed, that is the snapshot of its first.
@@ -33,14 +36,15 @@ pub(super) struct Transaction {
     pub is_doomed: bool,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub struct Table {
+    #[serde(rename = "name", serialize_with = "serialize_name")]
     pub schema: Arc<Schema>,
     /// In the order in which they were written, which is also the order of a scan.
     pub versions: Vec<Version>,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub struct Version {
     /// The index of the row's first version.
     pub row: u32,
@@ -57,13 +61,17 @@ pub struct Version {
     pub(super) checked_keys: u8,
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Storage {
     pub tables: Vec<Table>,
     transactions: Vec<Transaction>,
     commits: Timestamp,
     pub conflicts: Conflicts,
     pub potholes: Potholes,
+}
+
+fn serialize_name<S: serde::Serializer>(schema: &Schema, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(&schema.name)
 }
 
 impl Storage {
@@ -76,6 +84,13 @@ impl Storage {
 
     pub fn transaction(&self, id: TransactionId) -> &Transaction {
         &self.transactions[id.0 as usize]
+    }
+
+    pub fn transactions(&self) -> impl DoubleEndedIterator<Item = (TransactionId, &Transaction)> {
+        self.transactions
+            .iter()
+            .enumerate()
+            .map(|(index, transaction)| (TransactionId(index as u32), transaction))
     }
 
     pub fn transaction_mut(&mut self, id: TransactionId) -> &mut Transaction {
@@ -97,9 +112,10 @@ impl Storage {
         }
     }
 
-    pub fn begin(&mut self, level: IsolationLevel) -> TransactionId {
+    pub fn begin(&mut self, connection: ConnectionId, level: IsolationLevel) -> TransactionId {
         let status = TransactionStatus::Active;
         self.transactions.push(Transaction {
+            connection,
             level,
             status,
             snapshot: None,

@@ -102,13 +102,22 @@ impl Expression {
     }
 
     pub fn has_aggregate(&self) -> bool {
-        match self {
-            Self::Aggregate(..) => true,
-            Self::Not(inner) | Self::IsNull(inner) => inner.has_aggregate(),
-            Self::In(inner, list) => inner.has_aggregate() || list.iter().any(Self::has_aggregate),
-            Self::Binary(_, operands) => operands.iter().any(Self::has_aggregate),
-            Self::Literal(_) | Self::Column(_) | Self::Variable(_) => false,
-        }
+        self.has_part(&|part| matches!(part, Self::Aggregate(..)))
+    }
+
+    pub fn mentions_column(&self, name: &Name) -> bool {
+        self.has_part(&|part| matches!(part, Self::Column(column) if column == name))
+    }
+
+    fn has_part(&self, is_wanted: &dyn Fn(&Self) -> bool) -> bool {
+        let is_in = |inner: &Self| inner.has_part(is_wanted);
+        is_wanted(self)
+            || match self {
+                Self::Not(inner) | Self::IsNull(inner) | Self::Aggregate(_, inner) => is_in(inner),
+                Self::In(inner, list) => is_in(inner) || list.iter().any(is_in),
+                Self::Binary(_, operands) => operands.iter().any(is_in),
+                Self::Literal(_) | Self::Column(_) | Self::Variable(_) => false,
+            }
     }
 
     /// Evaluates a condition that refers to no table.

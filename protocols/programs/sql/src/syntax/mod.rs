@@ -1,8 +1,8 @@
 //! The statements that the engine understands, and their parser.
 //!
-//! Two additions stand for an application's code. `SELECT … INTO :name` keeps a value, which later statements can use as `:name`,
-//! and `STOP IF condition` rolls back and ends the client's program.
+//! A few additions stand for an application's code: `SELECT … INTO :name`, and the [`Instruction`]s that send nothing.
 
+mod display;
 mod expression;
 pub(super) mod lexer;
 pub(super) mod parser;
@@ -11,13 +11,15 @@ pub use expression::{Aggregate, Expression, Operator};
 pub(super) use expression::{Scope, assign};
 
 use super::{SqlError, Type, Value};
+use serde::Serialize;
 use std::fmt;
 use std::sync::Arc;
 
 /// The name of a table, a column or a variable. Unless it was quoted, it is in lower case.
 pub type Name = Arc<str>;
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+/// From the weakest to the strongest.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub enum IsolationLevel {
     #[default]
     ReadCommitted,
@@ -39,11 +41,13 @@ pub enum Statement {
 #[derive(Clone, Debug, PartialEq)]
 pub enum Instruction {
     /// Sends a statement, and keeps the first row of its result in the variables `into`.
-    Send {
-        statement: Statement,
-        into: Vec<Name>,
-    },
+    Send { statement: Statement, into: Vec<Name> },
+    /// Rolls back, and ends the program.
     StopIf(Expression),
+    /// Rolls back, and starts the transaction again.
+    RetryIf(Expression),
+    /// From here on, a transaction starts again after a serialization failure or a deadlock.
+    RetryOnAbort,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -88,6 +92,12 @@ pub enum Action {
     Delete,
 }
 
+impl Instruction {
+    pub fn statement(&self) -> Option<&Statement> {
+        if let Self::Send { statement, .. } = self { Some(statement) } else { None }
+    }
+}
+
 impl IsolationLevel {
     pub const ALL: [Self; 3] = [Self::ReadCommitted, Self::RepeatableRead, Self::Serializable];
 }
@@ -113,12 +123,27 @@ impl std::str::FromStr for Statement {
 
         match parser::parse(&tokens)? {
             Instruction::Send { statement, into } if into.is_empty() => Ok(statement),
-            _ => Err(super::SqlState::FeatureNotSupported.error("INTO and STOP IF work only in a script")),
+            _ => {
+                Err(super::SqlState::FeatureNotSupported.error("INTO, STOP and RETRY work only in a script"))
+            }
         }
     }
 }
 
 impl Statement {
+    pub fn ends_transaction(&self) -> bool {
+        matches!(self, Self::Commit | Self::Rollback)
+    }
+
+    /// The level that it chooses for its transaction.
+    pub fn level(&self) -> Option<IsolationLevel> {
+        match self {
+            Self::Begin(level) => *level,
+            Self::SetTransaction(level) => Some(*level),
+            _ => None,
+        }
+    }
+
     /// Replaces each variable with its value.
     pub fn with_variables(&self, variables: &[(Name, Value)]) -> Self {
         let Self::Query(query) = self else { return self.clone() };

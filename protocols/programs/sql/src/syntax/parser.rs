@@ -73,7 +73,7 @@ const UNSUPPORTED: [&str; 47] = [
 const SUPPORTED: &str = "Use CREATE TABLE, SELECT, INSERT, UPDATE or DELETE on one table, with WHERE, IN, COUNT, SUM and FOR UPDATE";
 
 /// The binary operators, from the loosest binding to the tightest.
-const PRECEDENCE: [&[(&str, Operator)]; 5] = [
+pub(super) const PRECEDENCE: [&[(&str, Operator)]; 5] = [
     &[("or", Operator::Or)],
     &[("and", Operator::And)],
     &[
@@ -105,6 +105,8 @@ pub fn parse(tokens: &[Token]) -> Parsed<Instruction> {
     let instruction = if parser.eat("stop") {
         parser.expect("if")?;
         Instruction::StopIf(parser.expression()?)
+    } else if parser.eat("retry") {
+        parser.retry()?
     } else {
         Instruction::Send { statement: parser.statement()?, into: std::mem::take(&mut parser.into) }
     };
@@ -186,6 +188,16 @@ impl Parser<'_> {
         let items = self.list(item)?;
         self.expect(")")?;
         Ok(items)
+    }
+
+    fn retry(&mut self) -> Parsed<Instruction> {
+        if self.eat("if") {
+            return self.expression().map(Instruction::RetryIf);
+        }
+        if self.eat("on") && self.eat("abort") {
+            return Ok(Instruction::RetryOnAbort);
+        }
+        Err(SqlState::SyntaxError.error("write RETRY ON ABORT, or RETRY IF and a condition"))
     }
 
     fn statement(&mut self) -> Parsed<Statement> {

@@ -105,7 +105,7 @@ pub(crate) fn state_panels(cluster: &Cluster<'_, UserProgramProtocol>) -> Vec<St
             "Each column shows one field of the node's “state” lines."
         }
         Language::Rhai => "Each column shows one field of “this”, the node's in-memory state.",
-        Language::Python => "Each column shows one attribute of “self”, the node's in-memory state.",
+        _ => "Each column shows one attribute of “self”, the node's in-memory state.",
     };
     let table = StatePanel::table("What nodes remember", legend, headings, rows);
     super::whiteboard::log_strip(cluster).into_iter().chain([table]).collect()

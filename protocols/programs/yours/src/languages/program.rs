@@ -97,6 +97,11 @@ impl Program {
         let text = &*sim::lab::code::without_markdown_fence(text);
         match Language::of(text) {
             Language::Python => Ok(Self::new(Code::Python(Box::new(PythonProgram::load(text)?)), text)),
+            Language::Sql => Err(ProgramError {
+                line: 1,
+                column: 0,
+                text: "this is SQL, which only the lab “isolation” runs. Write the nodes' program in Python or Rhai".to_owned(),
+            }),
             Language::Rhai => {
                 Self::from_script(Script::parse(text).map_err(|error| syntax_error(&error))?, text)
             }

@@ -104,7 +104,7 @@ pub struct SuspectLine {
 impl Hints {
     /// Whether hints can be given for `run`, which requires the source of a learner's own program.
     pub fn apply_to(run: &Run) -> bool {
-        run.parameters.code().is_some_and(|code| !code.is_external())
+        run.has_own_node_program() && !run.has_external_program()
     }
 
     /// The last stage that can say anything about the program of `run`.

@@ -1,4 +1,4 @@
-//! Tells Python from Rhai by the source alone, because a link or a pasted program has no file name.
+//! Tells Python, Rhai and SQL apart by the source alone, because a link or a pasted program has no file name.
 
 use super::{TokenKind, first_token, string_literal_len};
 use std::borrow::Cow;
@@ -9,10 +9,16 @@ use std::ops::Range;
 pub enum Language {
     Rhai,
     Python,
+    /// A script for the clients of a database.
+    Sql,
 }
 
 const PYTHON_KEYWORDS: &str = "False None True and as assert async await break class continue def del elif else except \
     finally for from global if import in is lambda nonlocal not or pass raise return try while with yield";
+
+const SQL_KEYWORDS: &str = "abort and begin commit committed create delete false for from if in insert into is isolation key \
+    level not null on or primary read repeatable retry rollback select serializable set stop table transaction true unique update \
+    values where";
 
 impl Language {
     /// The language of `source`, which need not be valid. Text that gives no clue counts as Rhai.
@@ -29,6 +35,10 @@ impl Language {
         if super::files::has_headers(source) {
             return Some(Self::Python);
         }
+        if is_sql(source) {
+            return Some(Self::Sql);
+        }
+
         let (mut by_keyword, mut by_comment) = (None, None);
         let (mut rest, mut starts_line) = (source.trim_start_matches('\u{feff}').trim_start(), true);
         while !rest.is_empty() {
@@ -62,6 +72,7 @@ impl Language {
         match self {
             Self::Rhai => "Rhai",
             Self::Python => "Python",
+            Self::Sql => "SQL",
         }
     }
 
@@ -70,6 +81,7 @@ impl Language {
         match self {
             Self::Rhai => "rhai",
             Self::Python => "py",
+            Self::Sql => "sql",
         }
     }
 
@@ -77,7 +89,7 @@ impl Language {
     pub fn state_variable(self) -> &'static str {
         match self {
             Self::Rhai => "this",
-            Self::Python => "self",
+            Self::Python | Self::Sql => "self",
         }
     }
 
@@ -89,10 +101,43 @@ impl Language {
             let (length, kind) = match self {
                 Self::Rhai => first_token(rest),
                 Self::Python => first_python_token(rest),
+                Self::Sql => first_sql_token(rest),
             };
             from += length;
             Some((from - length..from, kind))
         })
+    }
+}
+
+/// Whether `source` starts with an SQL comment, or with CREATE TABLE.
+fn is_sql(source: &str) -> bool {
+    let source = source.trim_start_matches('\u{feff}');
+    let tokens = Language::Sql.tokenize(source).map(|(range, _)| source[range].trim());
+    let mut words = tokens.filter(|token| !token.is_empty() && !token.starts_with("/*"));
+
+    let first = words.next().unwrap_or_default();
+    let creates_table = first.eq_ignore_ascii_case("create")
+        && words.next().is_some_and(|word| word.eq_ignore_ascii_case("table"));
+    first.starts_with("--") || creates_table
+}
+
+/// Returns the byte length and the kind of the first token.
+fn first_sql_token(text: &str) -> (usize, TokenKind) {
+    if text.starts_with("--") {
+        return (text.find('\n').unwrap_or(text.len()), TokenKind::Comment);
+    }
+    if text.starts_with("/*") {
+        return first_token(text);
+    }
+
+    match first_python_token(text) {
+        (length, TokenKind::Keyword | TokenKind::Identifier) => {
+            let is_keyword =
+                SQL_KEYWORDS.split(' ').any(|keyword| keyword.eq_ignore_ascii_case(&text[..length]));
+            (length, if is_keyword { TokenKind::Keyword } else { TokenKind::Identifier })
+        }
+        (_, TokenKind::Comment) => (1, TokenKind::Punctuation),
+        token => token,
     }
 }
 

@@ -49,7 +49,7 @@ fn column(blocks: &[Block], headers: &[&str]) -> Vec<String> {
 
 #[test]
 fn code_blocks_log_what_their_comments_say() {
-    let blocks = markdown::parse(RHAI_REFERENCE.text());
+    let blocks = markdown::parse(REFERENCES[1].2.text());
     assert!(code_blocks(&blocks).count() >= 6);
     for code in code_blocks(&blocks) {
         let expected = code.lines().filter_map(|line| Some(line.split_once("; // ")?.1.to_owned()));
@@ -60,7 +60,7 @@ fn code_blocks_log_what_their_comments_say() {
 
 #[test]
 fn the_rhai_in_every_table_runs() {
-    let blocks = markdown::parse(RHAI_REFERENCE.text());
+    let blocks = markdown::parse(REFERENCES[1].2.text());
     let variables = code_blocks(&blocks).find(|code| code.starts_with("let x =")).unwrap();
     let cells = column(&blocks, &["Rhai", "Function", "Request"]);
     assert!(cells.len() > 60);
@@ -93,7 +93,7 @@ fn the_traps_are_real() {
 
 #[test]
 fn the_reference_covers_the_labs_api() {
-    let text = RHAI_REFERENCE.text();
+    let text = REFERENCES[1].2.text();
     for (usage, _) in catalog::lab("yours").unwrap().code_words() {
         let calls = sim::lab::code::identifier_like_words(usage)
             .map(|name| format!("{name}("))
@@ -113,6 +113,6 @@ fn list_items_are_paragraphs_and_links_are_plain_words() {
     });
     assert_eq!(Vec::from_iter(paragraphs), ["• r[0] is a link.", "• two", "1. three"]);
 
-    let blocks = markdown::parse(PYTHON_REFERENCE.text());
+    let blocks = markdown::parse(REFERENCES[0].2.text());
     assert!(column(&blocks, &["function"]).contains(&"send(dest, body)".to_owned()));
 }

@@ -1,0 +1,170 @@
+//! Draws a [`Transcript`]: a lane for each column, with the entries on their lanes, one below the other.
+
+use eframe::egui::{Align2, Rect, Shape, Vec2, pos2, vec2};
+use sim::whiteboard::{DiagramItem, ItemStyle, Transcript};
+
+use super::DiagramSizeHint;
+use super::diagram_painter::{
+    DiagramPainter, LABEL_LINE_HEIGHT, first_two_label_lines, label_font, small_font,
+};
+
+const PADDING: Vec2 = vec2(6.0, 3.0);
+const GAP: f32 = 4.0;
+/// The space between a request and a response on the same line.
+const RESPONSE_GAP: f32 = 10.0;
+const HEADING_HEIGHT: f32 = 32.0;
+const BUTTON_HEIGHT: f32 = 24.0;
+const MIN_WIDTH: f32 = 300.0;
+const PREFERRED_WIDTH: f32 = 520.0;
+const MAX_WIDTH: f32 = 760.0;
+/// An entry has its row to itself, so it may be this many columns wide.
+const MAX_ENTRY_COLUMNS: f32 = 1.55;
+
+/// An item's box, and the pieces of its label. Their positions are relative to the box.
+struct Block<'a> {
+    item: &'a DiagramItem,
+    rect: Rect,
+    /// Each with whether it belongs to the response.
+    pieces: Vec<(Vec2, &'a str, bool)>,
+}
+
+struct Layout<'a> {
+    column_width: f32,
+    blocks: Vec<Block<'a>>,
+    /// Where the lanes end.
+    lanes_bottom: f32,
+    buttons: Vec<(Rect, &'a DiagramItem)>,
+    height: f32,
+}
+
+/// Wraps an item's label to `max_width`. A short response follows the request on its line.
+fn wrap<'a>(pen: &mut DiagramPainter<'_, '_>, item: &'a DiagramItem, max_width: f32) -> Block<'a> {
+    let room = max_width - 2.0 * PADDING.x;
+    let (request, response) = first_two_label_lines(item);
+    let mut pieces = Vec::new();
+    let mut size = Vec2::ZERO;
+    let mut line_end = room;
+
+    for (mut rest, font, is_response) in
+        [(request, label_font(), false), (response.unwrap_or_default(), small_font(), true)]
+    {
+        while !rest.is_empty() {
+            let follows = is_response && line_end + RESPONSE_GAP + pen.painter.text_width(font, rest) <= room;
+            let (line, after) = rest
+                .split_at(pen.line_break(font, rest, room).unwrap_or(rest.find(' ').unwrap_or(rest.len())));
+            let left = if follows { line_end + RESPONSE_GAP } else { 0.0 };
+
+            size.y += if follows { 0.0 } else { LABEL_LINE_HEIGHT };
+            pieces.push((PADDING + vec2(left, size.y - LABEL_LINE_HEIGHT / 2.0), line, is_response));
+            line_end = left + pen.painter.text_width(font, line).min(room);
+            size.x = size.x.max(line_end);
+            rest = after.trim_start();
+        }
+    }
+    Block { item, rect: Rect::from_min_size(pos2(0.0, 0.0), (size + 2.0 * PADDING).ceil()), pieces }
+}
+
+fn lay_out<'a>(pen: &mut DiagramPainter<'_, '_>, transcript: &'a Transcript, width: f32) -> Layout<'a> {
+    let column_width = width / transcript.columns.len().max(1) as f32;
+    let mut blocks = Vec::new();
+    let mut place = |mut block: Block<'a>, centre: f32, top: f32| {
+        let left = (centre - block.rect.width() / 2.0).min(width - block.rect.width()).max(0.0);
+        block.rect = block.rect.translate(vec2(left.round(), top));
+        let bottom = block.rect.bottom() + GAP;
+        blocks.push(block);
+        bottom
+    };
+
+    let mut y = HEADING_HEIGHT + GAP;
+    let mut lanes_bottom = y;
+    for (column, item) in &transcript.entries {
+        match column {
+            Some(column) => {
+                let block = wrap(pen, item, (column_width * MAX_ENTRY_COLUMNS).min(width));
+                y = place(block, column_width * (*column as f32 + 0.5), y);
+                lanes_bottom = y;
+            }
+            None => y = place(wrap(pen, item, width), width / 2.0, y + GAP),
+        }
+    }
+
+    // The columns' prompts are side by side.
+    let prompts_top = y + GAP;
+    for (index, column) in transcript.columns.iter().enumerate() {
+        let mut top = prompts_top;
+        for prompt in &column.prompts {
+            top = place(wrap(pen, prompt, column_width - GAP), column_width * (index as f32 + 0.5), top);
+            y = y.max(top);
+        }
+    }
+
+    let mut buttons = Vec::new();
+    let mut at = pos2(0.0, y + GAP);
+    for button in &transcript.buttons {
+        let size = vec2(pen.item_width(label_font(), button) + 3.0 * PADDING.x, BUTTON_HEIGHT);
+        if at.x + size.x > width {
+            at = pos2(0.0, at.y + BUTTON_HEIGHT + GAP);
+        }
+        buttons.push((Rect::from_min_size(at, size), button));
+        at.x += size.x + 2.0 * GAP;
+        y = at.y + BUTTON_HEIGHT;
+    }
+    Layout { column_width, blocks, lanes_bottom, buttons, height: y }
+}
+
+pub(super) fn size_hint(
+    pen: &mut DiagramPainter<'_, '_>,
+    transcript: &Transcript,
+    width: f32,
+) -> DiagramSizeHint {
+    let height = lay_out(pen, transcript, width.min(MAX_WIDTH).max(MIN_WIDTH)).height;
+    DiagramSizeHint { min_size: vec2(MIN_WIDTH, height), preferred_width: PREFERRED_WIDTH }
+}
+
+pub(super) fn draw<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, transcript: &'a Transcript) {
+    let layout = lay_out(pen, transcript, rect.width().min(MAX_WIDTH));
+    let origin = rect.min.to_vec2();
+
+    for (index, column) in transcript.columns.iter().enumerate() {
+        let heading = Rect::from_min_size(
+            rect.min + vec2(layout.column_width * index as f32, 0.0),
+            vec2(layout.column_width, HEADING_HEIGHT),
+        );
+        let stroke = (1.0, pen.line_colour(column.heading.style));
+        let lane =
+            Shape::vline(heading.center().x, heading.bottom()..=rect.top() + layout.lanes_bottom, stroke);
+
+        pen.painter
+            .shapes
+            .extend([Shape::hline(heading.shrink(GAP).x_range(), heading.bottom(), stroke), lane]);
+        pen.draw_cell_label(heading, &column.heading, true);
+        pen.interactive_item_rects.push((heading.shrink2(vec2(GAP, 0.0)), &column.heading));
+    }
+
+    for Block { item, rect: place, pieces } in layout.blocks {
+        let place = place.translate(origin);
+        pen.draw_box(place, item.style);
+        for (offset, text, is_response) in pieces {
+            let colour = match item.style {
+                ItemStyle::Violation => pen.text_colour(item.style),
+                _ if is_response => pen.painter.palette.soft,
+                _ => pen.painter.palette.text,
+            };
+            let font = if is_response { small_font() } else { label_font() };
+            pen.draw_text(
+                place.min + offset,
+                Align2::LEFT_CENTER,
+                font,
+                text,
+                colour,
+                place.width() - offset.x - PADDING.x + 1.0,
+            );
+        }
+        pen.label_obstacles.push(place);
+        pen.interactive_item_rects.push((place, item));
+    }
+
+    for (place, button) in layout.buttons {
+        pen.draw_labelled_box(place.translate(origin), button);
+    }
+}

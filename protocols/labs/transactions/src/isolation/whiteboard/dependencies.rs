@@ -1,0 +1,88 @@
+//! Which transaction must come before which in a serial order, including what would follow if the open ones committed.
+
+use super::colour_of;
+use crate::isolation::wording::Narrator;
+use sim::prelude::drawing::*;
+use sql::checker::{Dependency, Prospect, Standing, TransactionIndex};
+use sql::workload::ADMINISTRATOR;
+
+pub(super) const ID: &str = "dependencies";
+
+const MAX_TRANSACTIONS: usize = 5;
+
+pub(super) fn draw(narrator: &Narrator<'_>) -> Panel {
+    let Prospect { mut transactions, edges, cycle } = narrator.history.prospect();
+    transactions.retain(|(index, _)| narrator.history.connection_of(*index) != ADMINISTRATOR);
+
+    // The oldest transactions are left out, unless they are in the cycle.
+    let total = transactions.len();
+    let is_in_cycle = |index: TransactionIndex| cycle.iter().any(|edge| edge.from == index);
+    while let Some(oldest) = transactions
+        .iter()
+        .position(|(index, _)| !is_in_cycle(*index))
+        .filter(|_| transactions.len() > MAX_TRANSACTIONS)
+    {
+        transactions.remove(oldest);
+    }
+
+    let cards = transactions.iter().map(|(index, standing)| card(narrator, *index, *standing)).collect();
+    let mut graph = Graph { layout: GraphLayout::Ring, cards, edges: Vec::new() };
+    let card_of = |index: TransactionIndex| transactions.iter().position(|(other, _)| *other == index);
+    let has_committed = |index: TransactionIndex| transactions.contains(&(index, Standing::Committed));
+    let is_closed = cycle.iter().all(|edge| has_committed(edge.from));
+
+    // One arrow stands for all the dependencies between two transactions, and the cycle has the first pick.
+    for edge in cycle.iter().chain(&edges) {
+        let Some((from, to)) = card_of(edge.from).zip(card_of(edge.to)) else { continue };
+        if graph.edges.iter().any(|drawn| (drawn.from_card, drawn.to_card) == (from, to)) {
+            continue;
+        }
+
+        let style = match () {
+            () if !has_committed(edge.from) || !has_committed(edge.to) => ItemStyle::Pending,
+            () if is_closed && cycle.contains(edge) => ItemStyle::Violation,
+            () => ItemStyle::Plain,
+        };
+        graph.add_edge(from, to, arrow(narrator, edge, style));
+    }
+
+    let mut panel = Panel::new("Dependencies", Diagram::Graph(graph)).with_id(ID);
+    if !is_closed {
+        panel.add_note(
+            "These arrows would form a cycle if all their transactions committed.",
+            ItemStyle::Plain,
+        );
+    }
+    panel.add_note(
+        "An arrow leads to the transaction that must come later in any serial order.",
+        ItemStyle::Faint,
+    );
+    if total > transactions.len() {
+        panel.add_note(
+            &format!("Not shown: {}.", pluralize((total - transactions.len()) as u64, "earlier transaction")),
+            ItemStyle::Faint,
+        );
+    }
+    panel
+}
+
+fn card(narrator: &Narrator<'_>, index: TransactionIndex, standing: Standing) -> GraphCard {
+    let connection = narrator.history.connection_of(index);
+    let colour = colour_of(connection);
+    let (status, style) = match (standing, narrator.database.blocking_connection(connection)) {
+        (Standing::Open, Some(holder)) => {
+            (format!("waits for T{holder}"), ItemStyle::PendingSeriesColour(colour))
+        }
+        (Standing::Open, None) => ("open".to_owned(), ItemStyle::PendingSeriesColour(colour)),
+        (Standing::Committed, _) => ("committed".to_owned(), ItemStyle::SeriesColour(colour)),
+        (Standing::Refused, _) => ("aborted".to_owned(), ItemStyle::Down),
+    };
+
+    let heading = DiagramItem::new(&narrator.name(index), style);
+    GraphCard { lines: vec![DiagramItem::new(&status, ItemStyle::Plain)], ..GraphCard::new(heading) }
+}
+
+fn arrow(narrator: &Narrator<'_>, edge: &Dependency, style: ItemStyle) -> DiagramItem {
+    let words = format!("arrow from{}", narrator.name(edge.from));
+    DiagramItem::new(&narrator.label(edge), style).tooltip(&narrator.describe(edge)).with_words(&words)
+}

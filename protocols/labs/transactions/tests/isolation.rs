@@ -1,0 +1,5 @@
+//! Tests the isolation lab.
+
+use transactions::isolation::LAB;
+
+tests::conformance!(LAB, scan_fires_with = (&["script=lost-update"], &[]));
