@@ -35,6 +35,7 @@ mod pointing;
 mod project;
 mod requirements;
 mod scenes;
+mod sql_repairs;
 mod staged_challenges;
 mod teaching;
 mod typed;

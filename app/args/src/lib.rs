@@ -384,6 +384,7 @@ pub struct SimulationOptions {
     #[arg(long, value_name = "SETTING=VALUE")]
     pub set: Vec<String>,
     /// A Python or Rhai program for the nodes to run: its main file or its folder. This applies to the `yours` lab and to the textbook algorithms.
+    /// For the `isolation` lab, give an SQL script.
     #[arg(long, value_name = "FILE", conflicts_with = "bin")]
     pub code: Option<PathBuf>,
     #[command(flatten)]

@@ -15,6 +15,7 @@ mod general;
 pub(crate) mod gossip_glomers;
 mod images;
 mod inspect;
+mod interleavings;
 mod lab;
 mod lesson_check;
 pub(crate) mod libraries;

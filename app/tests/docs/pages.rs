@@ -131,6 +131,7 @@ fn for_learners() {
     follow("workbench", &Folder::new(), &[WINDOW; 3]);
     follow("command-line", &Folder::new(), &[OK, OK, OK, OK, WINDOW, OK, FAILS, OK, OK, OK, OK, OK, OK]);
     follow("every-order", &Folder::new(), &[OK, FAILS, FAILS]);
+    follow("isolation", &Folder::new(), &[FAILS, FAILS]);
     follow("practice", &Folder::new(), &[FAILS, FAILS, WINDOW]);
     follow("project", &Folder::new(), &[OK, OK, FAILS, OK, OK, OK, WINDOW]);
     for name in ["drawing", "limits"] {
@@ -262,7 +263,7 @@ fn for_those_who_test_a_library() {
 #[test]
 fn every_page_with_commands_is_followed() {
     let here = "index workbench command-line practice first-node python algorithms course lectures lessons assignments problems grading \
-                maelstrom mit-6.5840 libraries histories project every-order";
+                maelstrom mit-6.5840 libraries histories project every-order isolation";
     // By `cli::external` and `own_lab`.
     let elsewhere = "programs rust-lab";
     let followed = Vec::from_iter(here.split(' ').chain(elsewhere.split(' ')));
@@ -318,10 +319,10 @@ fn the_reference_is_up_to_date() {
     }
 }
 
-/// The window shows two of the manual's pages, and a crate can embed only its own files. `UPDATE=1` copies them.
+/// The window shows three of the manual's pages, and a crate can embed only its own files. `UPDATE=1` copies them.
 #[test]
 fn the_reference_in_the_window_is_the_manuals() {
-    for name in ["python", "rhai"] {
+    for name in ["python", "rhai", "isolation"] {
         let (text, copy) =
             (page(&format!("web/manual/{name}.md")), format!("app/window/reference/{name}.txt"));
         if std::env::var_os("UPDATE").is_some() {

@@ -13,6 +13,7 @@ pub(crate) mod headline;
 mod history_editor;
 pub(crate) mod icon;
 mod instruments;
+mod isolation;
 mod labels;
 mod layout;
 pub(crate) mod lesson_text;

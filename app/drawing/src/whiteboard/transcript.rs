@@ -17,8 +17,8 @@ const BUTTON_HEIGHT: f32 = 24.0;
 const MIN_WIDTH: f32 = 300.0;
 const PREFERRED_WIDTH: f32 = 520.0;
 const MAX_WIDTH: f32 = 760.0;
-/// An entry has its row to itself, so it may be this many columns wide.
-const MAX_ENTRY_COLUMNS: f32 = 1.55;
+/// An entry has its row to itself, so it may be this many columns wide. It then stops short of the next lane.
+const MAX_ENTRY_COLUMNS: f32 = 1.4;
 
 /// An item's box, and the pieces of its label. Their positions are relative to the box.
 struct Block<'a> {

@@ -11,7 +11,13 @@ use crate::browser::EmulatedScreen;
 use crate::browser::page::{CTRL_MODIFIER, LOAD_TIMEOUT, Page, Rect, SHIFT_MODIFIER, UI_RESPONSE_TIMEOUT};
 use crate::error::Result;
 
-pub const SCENARIOS: [BrowserTestScenario; 11] = [
+pub const SCENARIOS: [BrowserTestScenario; 12] = [
+    BrowserTestScenario {
+        name: "sql",
+        description: "a script's interleavings are counted, an unsafe one plays, and a typed statement gets its result",
+        chromium_flags: &[],
+        run: checks_sql_script,
+    },
     BrowserTestScenario {
         name: "outcome",
         description: "a crashed leader has an outcome, and the same fault is tried on other systems",
@@ -146,6 +152,21 @@ fn explains_why_node_is_leader(env: &TestEnvironment<'_>) -> Result<()> {
     page.click_on(message.as_str().unwrap_or_default())?;
     page.click_on("Details")?;
     page.find_element("Why was this message sent?").map(drop)
+}
+
+fn checks_sql_script(env: &TestEnvironment<'_>) -> Result<()> {
+    let page = env.open_app(EmulatedScreen::DESKTOP, "#lab=isolation&set=script=double-booking")?;
+    page.find_element_with_timeout("Is my code safe?", LOAD_TIMEOUT)?;
+    page.click_on("Is my code safe?")?;
+    page.click_on("18 unsafe at repeatable read. Open the first")?;
+    wait_for_accessible_name_containing(&page, "Write skew", LOAD_TIMEOUT)?;
+    pause_playback(&page)?;
+
+    page.click_on("Type a statement for T2")?;
+    page.type_text("delete from bookings where guest = 'bob'")?;
+    page.press_key("Enter", 0)?;
+    wait_for_accessible_name_containing(&page, "receives “1 row”", UI_RESPONSE_TIMEOUT)?;
+    env.save_screenshot(&page, "sql")
 }
 
 fn tells_outcome_of_fault(env: &TestEnvironment<'_>) -> Result<()> {

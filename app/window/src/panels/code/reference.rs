@@ -1,4 +1,4 @@
-//! The language references: `web/manual/python.md`, `web/manual/rhai.md` and the syntax in `web/manual/isolation.md`.
+//! The language references: `web/manual/python.md`, `web/manual/rhai.md` and `web/manual/isolation.md`.
 
 mod markdown;
 
@@ -19,7 +19,7 @@ use markdown::{Block, Span, plain_text};
 static REFERENCES: [(Language, &str, DownloadableText); 3] = [
     (Language::Python, "Python nodes", text_file!("reference/python.txt")),
     (Language::Rhai, "Rhai nodes", text_file!("reference/rhai.txt")),
-    (Language::Sql, "SQL scripts", text_file!("reference/sql.txt")),
+    (Language::Sql, "SQL scripts", text_file!("reference/isolation.txt")),
 ];
 /// The languages that a table can compare with Rhai, in the order of its columns.
 const COMPARISON_TABLE_LANGUAGES: [&str; 2] = ["Python", "JavaScript"];

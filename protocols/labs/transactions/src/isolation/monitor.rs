@@ -14,6 +14,7 @@ pub struct Monitor {
     /// How many of the server's exchanges the history has.
     recorded: u64,
     is_undecided: bool,
+    gravest_anomaly: Option<AnomalyKind>,
     /// The connections that have statements left in the script.
     unfinished: Vec<ActorId>,
     invariant: InvariantState,
@@ -40,6 +41,7 @@ impl sim::Monitor<Isolation> for Monitor {
             history: workload.setup.clone(),
             recorded: 0,
             is_undecided: false,
+            gravest_anomaly: None,
             unfinished: scripted.map(client_of).collect(),
             invariant: InvariantState::Unsettled,
         }
@@ -119,6 +121,7 @@ impl Monitor {
         let verdict = self.history.check();
         self.is_undecided = verdict == Verdict::Undecided;
         let Verdict::Anomalies(anomalies) = verdict else { return };
+        self.gravest_anomaly = Some(anomalies[0].kind);
 
         let narrator = Narrator { history: &self.history, database: &store.database };
         let setup_length = self.settings.workload().setup.now();
@@ -144,7 +147,7 @@ impl Monitor {
 
         self.invariant = match workload.broken_invariant(&store.database) {
             Ok(None) => InvariantState::True,
-            Ok(Some(step)) => InvariantState::False(describe_broken_invariant(step)),
+            Ok(Some(step)) => InvariantState::False(describe_broken_invariant(step, self.gravest_anomaly)),
             Err(error) => InvariantState::Invalid(format!("The invariant has an error at {error}.")),
         };
     }

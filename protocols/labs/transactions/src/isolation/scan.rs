@@ -12,7 +12,7 @@ pub(super) fn find_violations(cluster: &Cluster<'_, Isolation>) -> Option<(Invar
         .broken_invariant(&store.database)
         .ok()?
         .filter(|_| has_settled(cluster, store))?;
-    Some((Invariant::ScriptInvariant, describe_broken_invariant(broken)))
+    Some((Invariant::ScriptInvariant, describe_broken_invariant(broken, None)))
 }
 
 /// Whether the script has run to its end, and no transaction is open.

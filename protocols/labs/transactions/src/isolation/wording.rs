@@ -46,9 +46,12 @@ fn describe_rows(rows: &[Row]) -> String {
 /// A phrase to follow the result of `query`, unless there is nothing to explain.
 pub fn describe_sighting(Sighting { reason, writer, .. }: Sighting, query: &Query) -> Option<String> {
     let is_select = matches!(query.action, Action::Select { .. });
+    let is_blind = matches!(&query.action, Action::Update(assignments) if assignments.iter().all(|(column, value)| !value.mentions_column(column)));
+
     Some(match reason {
         Reason::SawUncommitted => format!("with T{writer}'s uncommitted write"),
         Reason::SkippedRecheck => format!("ignoring T{writer}'s new version"),
+        Reason::Rechecked if is_blind => format!("overwriting T{writer}'s new version"),
         Reason::Rechecked => format!("using T{writer}'s new version"),
         Reason::NoLongerMatches => format!("as a row no longer matches after T{writer}'s write"),
         Reason::MissedCommittedLater => {
@@ -61,8 +64,11 @@ pub fn describe_sighting(Sighting { reason, writer, .. }: Sighting, query: &Quer
     })
 }
 
-pub fn describe_broken_invariant(invariant: &ScriptStep) -> String {
-    format!("“{}” is not true at the end of the script", invariant.text)
+/// `anomaly` is the gravest in the history, if there is any.
+pub fn describe_broken_invariant(invariant: &ScriptStep, anomaly: Option<AnomalyKind>) -> String {
+    let cause =
+        anomaly.map(|kind| format!(" (anomaly: {})", anomaly_title(kind).to_lowercase())).unwrap_or_default();
+    format!("“{}” is not true at the end of the script{cause}", invariant.text)
 }
 
 /// The values of a row's first key, or `None` if its table has no key.
@@ -118,12 +124,22 @@ impl Narrator<'_> {
     pub fn describe(&self, edge: &Dependency) -> String {
         match edge.access {
             Access::KeyCheck => format!("{} in {}", self.label(edge), edge.table),
-            _ => format!("{} to {}", self.label(edge), self.row_name(edge)),
+            _ if let Some(key) = self.key_of(edge) => {
+                format!("{} to row {key} of {}", self.label(edge), edge.table)
+            }
+            _ => format!("{} to {}", self.label(edge), edge.table),
         }
     }
 
-    /// Like [`Self::describe`], without the row.
-    pub fn label(&self, edge: &Dependency) -> String {
+    /// Like [`Self::describe`], but it names the row only by its key, and only if the dependency is not on a predicate.
+    pub fn describe_briefly(&self, edge: &Dependency) -> String {
+        match self.key_of(edge).filter(|_| !edge.is_predicate()) {
+            Some(key) => format!("{} to {key}", self.label(edge)),
+            None => self.label(edge),
+        }
+    }
+
+    fn label(&self, edge: &Dependency) -> String {
         let [first, second] = [edge.from, edge.to].map(|transaction| self.name(transaction));
         let search = |reader: &str, query: &Query| match &query.filter {
             filter if *filter == Expression::TRUE => format!("{reader}'s scan"),
@@ -149,9 +165,8 @@ impl Narrator<'_> {
         }
     }
 
-    fn row_name(&self, Dependency { table: name, row, .. }: &Dependency) -> String {
-        let table = self.database.tables().iter().find(|table| table.schema.name == *name);
-        let key = table.and_then(|table| describe_key(table, &table.versions.get(*row as usize)?.values));
-        key.map_or_else(|| name.to_string(), |key| format!("row {key} of {name}"))
+    fn key_of(&self, edge: &Dependency) -> Option<String> {
+        let table = self.database.tables().iter().find(|table| table.schema.name == edge.table)?;
+        describe_key(table, &table.versions.get(edge.row as usize)?.values)
     }
 }

@@ -91,7 +91,13 @@ impl Database {
         if self.is_visible(reader, version) {
             return Some((Reason::NoLongerMatches, version.deleter?));
         }
-        Some((self.why_missed(reader, version.creator)?, version.creator))
+        if !self.storage.sees(reader, version.creator) {
+            return Some((self.why_missed(reader, version.creator)?, version.creator));
+        }
+
+        // The snapshot has the write after which the row stopped matching.
+        let deleter = version.deleter?;
+        Some((if deleter == reader { Reason::SawOwnWrite } else { Reason::SawCommitted }, deleter))
     }
 
     /// Returns `None` if there is nothing to miss, because the snapshot has the writer or it has aborted.

@@ -63,7 +63,7 @@ pub(super) fn draw(cluster: &Cluster<'_, Isolation>, store: &Store, past: &Trace
         Panel::new("Connections", Diagram::Transcript(transcript)).with_id(ID).with_subject("last", &shown);
     if hidden > 0 {
         panel
-            .add_note(&format!("Not shown: {}.", pluralize(hidden as u64, "earlier line")), ItemStyle::Faint);
+            .add_note(&format!("Not shown: {}.", pluralize(hidden as u64, "earlier line")), ItemStyle::Plain);
     }
     if let Some(tally) = settings.chosen_interleaving().and_then(|_| settings.tally(settings.level).ok()) {
         let (number, count) = (settings.interleaving, tally.interleavings.len());
@@ -153,7 +153,7 @@ impl Entry {
             (Outcome::Result(result), _) => {
                 (format!("{result}{}", self.reason), ItemStyle::SeriesColour(colour))
             }
-            (Outcome::Error(error), _) => (error.clone(), ItemStyle::Outlined),
+            (Outcome::Error(error), _) => (error.clone(), ItemStyle::HollowSeriesColour(colour)),
             (Outcome::Unknown, Some(response)) => {
                 (format!("no response, although the database sent “{response}”"), ItemStyle::Down)
             }
@@ -191,8 +191,9 @@ fn prompts(
     has_controls: bool,
 ) -> Vec<DiagramItem> {
     let number = connection_of(client);
+    let caption = if has_controls { "click to send" } else { "not sent yet" };
     let next = connection.upcoming(client, settings).map(|outgoing| {
-        DiagramItem::new(&format!("{}\nnext", outgoing.text), ItemStyle::Pending)
+        DiagramItem::new(&format!("{}\n{caption}", outgoing.text), ItemStyle::Pending)
             .tooltip(&format!("Send T{number}'s next statement: {}", outgoing.text))
             .with_click_action(ClickAction::RunCommand(format!("next {client}")))
             .with_words(&format!("T{number}"))

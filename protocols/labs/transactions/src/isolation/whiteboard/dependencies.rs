@@ -84,5 +84,7 @@ fn card(narrator: &Narrator<'_>, index: TransactionIndex, standing: Standing) ->
 
 fn arrow(narrator: &Narrator<'_>, edge: &Dependency, style: ItemStyle) -> DiagramItem {
     let words = format!("arrow from{}", narrator.name(edge.from));
-    DiagramItem::new(&narrator.label(edge), style).tooltip(&narrator.describe(edge)).with_words(&words)
+    DiagramItem::new(&narrator.describe_briefly(edge), style)
+        .tooltip(&narrator.describe(edge))
+        .with_words(&words)
 }

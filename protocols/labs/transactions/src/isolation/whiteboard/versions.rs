@@ -45,8 +45,16 @@ pub(super) fn draw(store: &Store) -> Panel {
         );
     }
     let columns = grid.rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
-    grid.column_headings =
-        (0..columns).map(|index| if index == 0 { "oldest version" } else { "newer" }.to_owned()).collect();
+    let heading = |index| {
+        if columns == 1 {
+            "version"
+        } else if index == 0 {
+            "oldest version"
+        } else {
+            "newer"
+        }
+    };
+    grid.column_headings = (0..columns).map(|index| heading(index).to_owned()).collect();
 
     let mut panel = Panel::new("Row versions", Diagram::Grid(grid)).with_id("versions");
     if hidden > 0 {
@@ -86,15 +94,18 @@ impl Row<'_> {
             let readers =
                 Vec::from_iter(connections.iter().filter(|connection| sees(database, **connection, version)));
             let names = join_with(readers.iter().map(|connection| format!("T{connection}")), ", ");
-            let verb = if readers.len() == 1 { "sees" } else { "see" };
-            (!readers.is_empty()).then(|| {
-                (
-                    column,
-                    DiagramItem::new(&format!("{names} {verb} this"), ItemStyle::Plain)
-                        .bare()
-                        .with_words("snapshot"),
-                )
-            })
+            let verb = match readers[..] {
+                [] => return None,
+                _ if readers.iter().any(|connection| !has_snapshot(database, **connection)) => "would see",
+                [_] => "sees",
+                _ => "see",
+            };
+            Some((
+                column,
+                DiagramItem::new(&format!("{names} {verb} this"), ItemStyle::Plain)
+                    .bare()
+                    .with_words("snapshot"),
+            ))
         };
         GridRow {
             heading: self.heading(database, connections),
@@ -147,18 +158,21 @@ impl Row<'_> {
     }
 }
 
-/// Whether the next query in a connection's open transaction would see `version`.
-fn sees(database: &Database, connection: ConnectionId, version: &Version) -> bool {
-    let Some(id) = database.open_transaction(connection) else { return false };
-    let transaction = database.transaction(id);
+/// Whether a connection holds a snapshot. At read committed, it has none between its statements.
+fn has_snapshot(database: &Database, connection: ConnectionId) -> bool {
+    let keeps_it = |id| database.transaction(id).level != IsolationLevel::ReadCommitted;
+    database.blocker(connection).is_some() || database.open_transaction(connection).is_some_and(keeps_it)
+}
 
-    match (transaction.snapshot, transaction.level) {
-        (None, _) => false,
-        (_, IsolationLevel::ReadCommitted) if database.blocker(connection).is_none() => {
-            version.deleter != Some(id) && (version.creator == id || database.is_current(version))
-        }
-        _ => database.is_visible(id, version),
+/// Whether a connection's open transaction sees `version`, or would in its next query. One that has run no query sees nothing yet.
+fn sees(database: &Database, connection: ConnectionId, version: &Version) -> bool {
+    let has_queried = |id: &TransactionId| database.transaction(*id).snapshot.is_some();
+    let Some(id) = database.open_transaction(connection).filter(has_queried) else { return false };
+
+    if has_snapshot(database, connection) {
+        return database.is_visible(id, version);
     }
+    version.deleter != Some(id) && (version.creator == id || database.is_current(version))
 }
 
 fn written_by(text: &str, writer: TransactionId, database: &Database) -> DiagramItem {
