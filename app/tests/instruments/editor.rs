@@ -14,7 +14,7 @@ use window::App;
 
 type Window = Harness<'static, App>;
 
-const REFERENCE: &str = "Language reference: Python and Rhai";
+const REFERENCE: &str = "Language reference: Python, Rhai and SQL";
 /// n1 logs a number every 100 ms, on line 9.
 const TICKS: &str = "fn start(disk) {
     this.ticks = 0;

@@ -57,7 +57,7 @@ pub fn run_to_end(lab: &'static dyn Lab, setup: RunSetup) -> FinishedRun {
     let mut trace = Trace::default();
     let stop =
         simulation.advance(RunPosition::end_of(end), u64::MAX, &mut TraceRecorder::for_trace(&mut trace));
-    assert!(matches!(stop, StopReason::ReachedTargetTime), "{stop:?}");
+    assert!(matches!(stop, StopReason::ReachedTargetTime | StopReason::NoMoreEvents), "{stop:?}");
     FinishedRun { lab, simulation, trace }
 }
 

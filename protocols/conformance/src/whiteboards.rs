@@ -83,7 +83,8 @@ fn draw_and_check_whiteboard(playback: &mut Playback, time: Time) -> Whiteboard 
     }
     for item in picture.items() {
         if let ClickAction::RunCommand(text) | ClickAction::PromptForCommand(text) = &item.click_action {
-            let timed = sim::command::parse_timed_command(&format!("1s {}", text.replace("{}", "tea")));
+            // This word is a valid value, and a valid SQL statement too.
+            let timed = sim::command::parse_timed_command(&format!("1s {}", text.replace("{}", "begin")));
             let mut command = timed.unwrap_or_else(|error| panic!("{text}: {error}")).command;
             playback.lab().names().update_names(&mut command);
             playback.lab().check(&command, playback.parameters()).unwrap_or_else(|e| panic!("{text}: {e}"));

@@ -115,6 +115,9 @@ impl WhiteboardInteraction {
                     was_just_opened: true,
                 });
             }
+            ClickAction::ChangeSetting(assignment) => {
+                actions.push(Action::Edit(RunEdit::Parameter(assignment.clone())))
+            }
             ClickAction::RestartWith(assignments) => {
                 actions.push(Action::Edit(RunEdit::RestartWith(assignments.clone())))
             }

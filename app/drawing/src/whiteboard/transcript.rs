@@ -16,6 +16,9 @@ const HEADING_HEIGHT: f32 = 32.0;
 const BUTTON_HEIGHT: f32 = 24.0;
 const MIN_WIDTH: f32 = 300.0;
 const PREFERRED_WIDTH: f32 = 520.0;
+/// A narrower transcript wraps more, so it saves height by letting an entry rise beside the previous one, by `STAGGER`.
+const MIN_ROOMY_WIDTH: f32 = 420.0;
+const STAGGER: f32 = 12.0;
 const MAX_WIDTH: f32 = 760.0;
 /// An entry has its row to itself, so it may be this many columns wide. It then stops short of the next lane.
 const MAX_ENTRY_COLUMNS: f32 = 1.4;
@@ -64,28 +67,47 @@ fn wrap<'a>(pen: &mut DiagramPainter<'_, '_>, item: &'a DiagramItem, max_width: 
     Block { item, rect: Rect::from_min_size(pos2(0.0, 0.0), (size + 2.0 * PADDING).ceil()), pieces }
 }
 
+impl Block<'_> {
+    /// Moves the block sideways to `centre`, or as near as `width` allows.
+    fn centred(self, centre: f32, width: f32) -> Self {
+        let left = (centre - self.rect.width() / 2.0).min(width - self.rect.width()).max(0.0);
+        Self { rect: self.rect.translate(vec2(left.round(), 0.0)), ..self }
+    }
+
+    /// Returns where the next block can start.
+    fn add_at(self, top: f32, blocks: &mut Vec<Self>) -> f32 {
+        let rect = self.rect.translate(vec2(0.0, top));
+        blocks.push(Self { rect, ..self });
+        rect.bottom() + GAP
+    }
+}
+
+/// Lets a block start beside the previous one if they do not overlap, though low enough to show that it comes later.
+fn highest_free_top(earlier: &[Block<'_>], block: &Block<'_>) -> f32 {
+    let limit = |other: &Block<'_>| match other.rect.x_range().expand(GAP).intersects(block.rect.x_range()) {
+        true => other.rect.bottom() + GAP,
+        false => other.rect.bottom() - STAGGER,
+    };
+    earlier.iter().map(limit).fold(HEADING_HEIGHT + GAP, f32::max)
+}
+
 fn lay_out<'a>(pen: &mut DiagramPainter<'_, '_>, transcript: &'a Transcript, width: f32) -> Layout<'a> {
     let column_width = width / transcript.columns.len().max(1) as f32;
-    let mut blocks = Vec::new();
-    let mut place = |mut block: Block<'a>, centre: f32, top: f32| {
-        let left = (centre - block.rect.width() / 2.0).min(width - block.rect.width()).max(0.0);
-        block.rect = block.rect.translate(vec2(left.round(), top));
-        let bottom = block.rect.bottom() + GAP;
-        blocks.push(block);
-        bottom
-    };
+    let centre_of = |column: usize| column_width * (column as f32 + 0.5);
+    let mut blocks: Vec<Block<'a>> = Vec::new();
 
     let mut y = HEADING_HEIGHT + GAP;
     let mut lanes_bottom = y;
     for (column, item) in &transcript.entries {
-        match column {
-            Some(column) => {
-                let block = wrap(pen, item, (column_width * MAX_ENTRY_COLUMNS).min(width));
-                y = place(block, column_width * (*column as f32 + 0.5), y);
-                lanes_bottom = y;
-            }
-            None => y = place(wrap(pen, item, width), width / 2.0, y + GAP),
-        }
+        let block = match column {
+            Some(column) => wrap(pen, item, (column_width * MAX_ENTRY_COLUMNS).min(width))
+                .centred(centre_of(*column), width),
+            None => wrap(pen, item, width).centred(width / 2.0, width),
+        };
+
+        let top = if width < MIN_ROOMY_WIDTH { highest_free_top(&blocks, &block) } else { y };
+        y = y.max(block.add_at(top, &mut blocks));
+        lanes_bottom = if column.is_some() { y } else { lanes_bottom };
     }
 
     // The columns' prompts are side by side.
@@ -93,7 +115,9 @@ fn lay_out<'a>(pen: &mut DiagramPainter<'_, '_>, transcript: &'a Transcript, wid
     for (index, column) in transcript.columns.iter().enumerate() {
         let mut top = prompts_top;
         for prompt in &column.prompts {
-            top = place(wrap(pen, prompt, column_width - GAP), column_width * (index as f32 + 0.5), top);
+            top = wrap(pen, prompt, column_width - GAP)
+                .centred(centre_of(index), width)
+                .add_at(top, &mut blocks);
             y = y.max(top);
         }
     }

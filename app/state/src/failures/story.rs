@@ -114,7 +114,9 @@ impl State {
     pub(super) fn open_story_of_failure(&mut self) {
         let is_taken = self.lesson.is_some() || self.visible_summary().is_some() || self.beside.is_some();
         let is_editing = self.has_editor() && self.saved.layout.tab != SidePanelTab::ViolationSearch;
-        if !is_taken && (is_editing || !self.is_inspector_shown()) {
+        // A script's picture names the anomaly and draws its cycle, and the verdict would cover that.
+        let is_drawn = is_editing && self.lab().runs_sql();
+        if !is_taken && !is_drawn && (is_editing || !self.is_inspector_shown()) {
             self.saved.layout.open_side_panel(SidePanelTab::Verdict);
             self.withdraw_outcome();
         }

@@ -177,6 +177,8 @@ pub enum ClickAction {
     RunCommand(String),
     /// Asks the user for text, and runs this command with the text in place of `{}`. The item's tooltip is used as the prompt.
     PromptForCommand(String),
+    /// Replays the run with this `SETTING=VALUE` assignment.
+    ChangeSetting(String),
     /// Starts the run again, without its commands and with these `SETTING=VALUE` assignments.
     RestartWith(Vec<String>),
 }

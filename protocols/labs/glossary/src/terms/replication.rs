@@ -127,7 +127,7 @@ pub(super) const TERMS: &[Term] = &[
     define_term("concurrent edits", "documents",
         "Changes made to the same document on different devices, each without knowledge of the other.")
         .with_synonyms("collaborative editing").with_lesson("edited-on-the-train"),
-    define_term("interleaving", "documents",
+    define_term("interleaving", "documents isolation",
         "One of the orders in which concurrent steps can happen. In collaborative editing, it is also the anomaly in which two passages inserted concurrently at one position end up mixed together.")
         .with_lesson("edited-on-the-train"),
     define_term("local-first", "documents",

@@ -97,7 +97,7 @@ pub(super) const TERMS: &[Term] = &[
         "The guarantee that a transaction sees either all or none of another transaction's writes.")
         .with_synonyms("atomic visibility"),
     define_term("repeatable read", "isolation percolator",
-        "The isolation level at which items that a transaction has read do not change until it ends. PostgreSQL uses this name for snapshot isolation.")
+        "The isolation level at which the items that a transaction has read do not change. In PostgreSQL, it is snapshot isolation.")
         .with_lesson("read-skew"),
     define_term("snapshot isolation", "percolator isolation",
         "The isolation level at which each transaction reads from one consistent snapshot, and two concurrent transactions that write the same item cannot both commit.")
@@ -121,7 +121,7 @@ pub(super) const TERMS: &[Term] = &[
         "An anomaly in which transactions depend on each other's writes in a cycle.")
         .with_synonyms("G1c"),
     define_term("phantom read", "isolation percolator",
-        "An anomaly in which the set of rows that match a transaction's query changes, because a concurrent transaction inserts, updates or deletes rows.")
+        "An anomaly in which a concurrent write changes which rows match a transaction's query.")
         .with_synonyms("phantom").with_lesson("double-booking"),
     define_term("dirty read", "saga percolator isolation",
         "A read of data written by a transaction that has not finished and may still be undone.")
@@ -261,11 +261,8 @@ pub(super) const TERMS: &[Term] = &[
     define_term("serializable snapshot isolation", "percolator isolation",
         "Snapshot isolation that also tracks read-write conflicts, and aborts a transaction that could complete a cycle.")
         .with_synonyms("SSI").with_lesson("write-skew"),
-    define_term("interleaving", "isolation",
-        "One order in which the statements of concurrent transactions can run, with each transaction's own in sequence.")
-        .with_lesson("lost-updates"),
     define_term("serialization failure", "isolation",
-        "The error with which a database aborts a transaction that its isolation level cannot allow. The application must retry the whole transaction.")
+        "An abort that an isolation level requires. The application must retry the whole transaction.")
         .with_synonyms("40001").with_lesson("serializable-retries"),
     define_term("contention", "yours",
         "Competition between concurrent operations for the same data, which makes them wait or retry.")

@@ -42,6 +42,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     // Measures
     Name::measure("statements", "Successful statements"),
     Name::measure("waits", "Statements that waited"),
+    Name::measure("anomalies", "Kinds of anomaly"),
     Name::measure("errors", "Errors"),
     // Facts
     Name::fact("sends", "Statement sent"),

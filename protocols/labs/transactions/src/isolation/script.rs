@@ -22,6 +22,14 @@ pub enum Example {
 }
 
 impl Example {
+    pub fn next(self) -> Self {
+        Self::ALL[(self as usize + 1) % Self::ALL.len()]
+    }
+
+    pub fn assignment(self) -> String {
+        format!("script={}", Self::WORDS[self as usize])
+    }
+
     pub fn text(self) -> &'static str {
         match self {
             Self::Locks => include_str!("examples/locks.sql"),

@@ -70,6 +70,11 @@ impl Level {
         Self::ALL.iter().copied()
     }
 
+    /// The next stronger level, or the weakest after the strongest.
+    pub fn next(self) -> Self {
+        Self::ALL[(self as usize + 1) % Self::ALL.len()]
+    }
+
     pub fn in_sql(self) -> IsolationLevel {
         IsolationLevel::ALL[self as usize]
     }

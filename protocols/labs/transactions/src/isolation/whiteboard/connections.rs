@@ -202,7 +202,7 @@ fn prompts(
     let mut prompts = Vec::from_iter(next.filter(|_| !settings.load));
 
     if has_controls {
-        let typed = DiagramItem::new("Type SQL…", ItemStyle::Pending)
+        let typed = DiagramItem::new("Type SQL", ItemStyle::Pending)
             .tooltip(&format!("Type a statement for T{number}"));
         prompts.push(typed.with_click_action(ClickAction::PromptForCommand(format!("sql {client} {{}}"))));
     } else if let Some(cursor) = connection.cursor.as_ref().filter(|_| !settings.load) {
@@ -215,24 +215,20 @@ fn prompts(
 }
 
 fn buttons(settings: &Settings) -> Vec<DiagramItem> {
-    let button = |text: &str, assignment: String| {
-        DiagramItem::new(text, ItemStyle::Plain).with_click_action(ClickAction::RestartWith(vec![assignment]))
-    };
+    let button = |text: &str, action| DiagramItem::new(text, ItemStyle::Plain).with_click_action(action);
+    let restart = |text: &str, assignment: String| button(text, ClickAction::RestartWith(vec![assignment]));
     let mut buttons = Vec::new();
-    if settings.workload().connection_count() == 0 {
-        return buttons;
+
+    if settings.workload().connection_count() > 0 {
+        buttons.push(match settings.load {
+            true => restart("Step through it", "load=off".to_owned()),
+            false => restart("Play it all", "load=on".to_owned()),
+        });
     }
 
-    buttons.push(match settings.load {
-        true => button("Step through it", "load=off".to_owned()),
-        false => button("Play it all", "load=on".to_owned()),
-    });
-    if let Some(tally) = settings
-        .chosen_interleaving()
-        .filter(|_| settings.load)
-        .and_then(|_| settings.tally(settings.level).ok())
-    {
-        let open = |text: &str, number: u32| button(text, format!("interleaving={number}"));
+    // An interleaving's number means another order at another level, or in another script.
+    if let Some(tally) = settings.chosen_interleaving().and_then(|_| settings.tally(settings.level).ok()) {
+        let open = |text: &str, number: u32| restart(text, format!("interleaving={number}"));
         let is_later = |number: &u32| *number > settings.interleaving;
         buttons
             .extend(tally.numbers(|_| true).find(is_later).map(|number| open("Next interleaving", number)));
@@ -240,6 +236,13 @@ fn buttons(settings: &Settings) -> Vec<DiagramItem> {
             tally.numbers(|one| one.is_broken).find(is_later).map(|number| open("Next unsafe one", number)),
         );
         buttons.push(open("As written", 0));
+        return buttons;
+    }
+
+    let level = settings.level.next();
+    buttons.push(button(&format!("Try {}", level.in_sql()), ClickAction::ChangeSetting(level.assignment())));
+    if !settings.has_own_script() {
+        buttons.push(restart("Next script", settings.script.next().assignment()));
     }
     buttons
 }
