@@ -9,7 +9,7 @@ use super::diagram_painter::{
 };
 
 const PADDING: Vec2 = vec2(6.0, 3.0);
-const GAP: f32 = 4.0;
+const GAP: f32 = 5.0;
 /// The space between a request and a response on the same line.
 const RESPONSE_GAP: f32 = 10.0;
 const HEADING_HEIGHT: f32 = 32.0;
@@ -171,6 +171,8 @@ pub(super) fn draw<'a>(pen: &mut DiagramPainter<'_, 'a>, rect: Rect, transcript:
         for (offset, text, is_response) in pieces {
             let colour = match item.style {
                 ItemStyle::Violation => pen.text_colour(item.style),
+                // A hollow box has a response that is not a result, such as an error.
+                ItemStyle::HollowSeriesColour(_) => pen.painter.palette.text,
                 _ if is_response => pen.painter.palette.soft,
                 _ => pen.painter.palette.text,
             };

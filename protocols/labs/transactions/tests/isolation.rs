@@ -81,9 +81,9 @@ fn a_script_in_hermitage_s_style_runs_as_it_is() {
     assert_eq!(
         labels(&play_script(script, &[]), "connections")[5..],
         [
-            "update test set value = 12 where id = 1 → waits for T1",
+            "update test set value = 12 where id = 1 → waits for T1 (snapshot taken here)",
             "commit → committed",
-            "update resumes → error 40001: could not serialize access due to concurrent update",
+            "update test set value = 12 where id = 1 → after the wait: error 40001: could not serialize access due to concurrent update",
             "select * from test → error 25P02: current transaction is aborted, commands ignored until end of transaction block",
             "abort → rolled back",
             "select * from test where value % 2 = 1 → (1, 11), with T1's committed write",
@@ -144,10 +144,7 @@ fn a_crash_releases_locks_and_keeps_commits() {
         versions(&["1.4s partition c1 | n1 c2 c3"]),
         "balance = 70 → T1, aborted; balance = 110 → T2, committed"
     );
-    assert_eq!(
-        versions(&["1.4s set load=off"]),
-        "balance = 70 → T1, uncommitted; T2 sees this; T1 would see this"
-    );
+    assert_eq!(versions(&["1.4s set load=off"]), "balance = 70 → T1, uncommitted; T2 sees this");
 }
 
 #[test]
@@ -195,6 +192,29 @@ fn a_cycle_is_shown_before_it_closes() {
         assert!(arrows.iter().all(|arrow| lines.contains(&(*arrow).to_owned())), "{lines:?}");
         assert!(lines.iter().any(|line| line.starts_with(note)), "{lines:?}");
     }
+}
+
+#[test]
+fn an_abort_without_a_cycle_shows_what_the_database_suspected() {
+    let script = "create table t (a int);
+        begin; select * from t where a = 1; -- T1
+        begin; select * from t where a = 2; -- T2
+        insert into t values (1); -- T1
+        insert into t values (2); -- T2
+        commit; -- T1
+        commit; -- T2";
+    let lines = labels(&play_script(script, &["level=serializable"]), "dependencies");
+    assert_eq!(
+        lines[..6],
+        [
+            "T1",
+            "committed",
+            "T2",
+            "aborted",
+            "T2 scanned a table that T1 wrote",
+            "T1 scanned a table that T2 wrote"
+        ]
+    );
 }
 
 #[test]

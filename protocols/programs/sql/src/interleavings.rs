@@ -4,7 +4,7 @@
 //! once, so they add no orders.
 
 use crate::SqlState;
-use crate::checker::{History, Verdict};
+use crate::checker::History;
 use crate::engine::{Database, Potholes};
 use crate::observation::{Completion, ConnectionId};
 use crate::program::Cursor;
@@ -204,10 +204,9 @@ impl<'a> Position<'a> {
 
     /// Returns `None` if the checker cannot decide.
     fn is_broken(&self) -> Result<Option<bool>, ScriptError> {
-        Ok(match self.history.as_ref().map(History::check) {
+        Ok(match &self.history {
+            Some(history) => history.is_serializable().map(|is_serializable| !is_serializable),
             None => Some(self.workload.broken_invariant(&self.database)?.is_some()),
-            Some(Verdict::Undecided) => None,
-            Some(verdict) => Some(verdict != Verdict::Serializable),
         })
     }
 }

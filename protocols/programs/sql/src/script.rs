@@ -10,8 +10,8 @@
 //! A line with only such a tag, as in `-- T2`, applies to the untagged statements below it.
 
 use super::syntax::lexer::{Token, TokenKind, tokenize};
-use super::syntax::{Instruction, parser};
-use super::{SqlError, SqlState};
+use super::syntax::{Instruction, Name, parser};
+use super::{SqlError, SqlState, Value};
 use std::fmt;
 use std::sync::Arc;
 
@@ -50,7 +50,7 @@ pub struct ScriptError {
 
 impl fmt::Display for ScriptError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "line {}: {}", self.line, self.error)
+        write!(f, "line {}: {}", self.line, self.error.message)
     }
 }
 
@@ -104,6 +104,31 @@ pub fn parse(text: &str) -> Result<Vec<ScriptStep>, ScriptError> {
         });
     }
     Ok(steps)
+}
+
+/// A statement's text with these variables replaced by their values, except where INTO sets them.
+pub fn fill_in(text: &str, variables: &[(Name, Value)]) -> String {
+    let mut filled = String::new();
+    let mut copied = 0;
+    let mut is_target = false;
+
+    for token in tokenize(text).unwrap_or_default() {
+        match &token.kind {
+            TokenKind::Word(word) => is_target = word == "into",
+            TokenKind::Variable(name)
+                if !is_target
+                    && let Some((_, value)) = variables.iter().find(|(other, _)| **other == **name) =>
+            {
+                // Without brackets, “-” and a negative number could start a comment.
+                let is_negative = matches!(value, Value::Integer(..0));
+                filled += &text[copied..token.place.start];
+                filled += &if is_negative { format!("({value})") } else { value.to_string() };
+                copied = token.place.end;
+            }
+            _ => {}
+        }
+    }
+    filled + &text[copied..]
 }
 
 /// A comment that names a sender.

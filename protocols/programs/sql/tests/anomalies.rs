@@ -169,6 +169,7 @@ fn the_checker_misses_no_history_that_has_no_serial_order() {
             let schedule = Schedule::random(level, seed);
             let is_anomalous =
                 [!schedule.is_serializable(), schedule.history.check() != Verdict::Serializable];
+            assert_eq!(schedule.history.is_serializable(), Some(!is_anomalous[1]), "{level} {seed}");
             assert!(is_anomalous[0] <= is_anomalous[1], "{level} {seed}: {:?}", schedule.steps);
             anomalies = [0, 1].map(|index| anomalies[index] + u32::from(is_anomalous[index]));
         }

@@ -87,7 +87,7 @@ impl ViolationCause {
                 format!("Caused by a fault {outside_fault_model}.")
             }
             ViolationCause::NotPromised { sentence } => sentence.clone(),
-            ViolationCause::UserProgramBug => "Caused by the program that the nodes are running.".to_owned(),
+            ViolationCause::UserProgramBug => "Caused by the program that is running.".to_owned(),
             ViolationCause::SimulatorBug => {
                 "No pothole explains this, and all faults were within the fault model, so it is a bug in \
                  Potholes. Please send us the link to this run."

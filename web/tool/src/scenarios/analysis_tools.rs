@@ -155,8 +155,14 @@ fn explains_why_node_is_leader(env: &TestEnvironment<'_>) -> Result<()> {
 }
 
 fn checks_sql_script(env: &TestEnvironment<'_>) -> Result<()> {
-    let page = env.open_app(EmulatedScreen::DESKTOP, "#lab=isolation&set=script=double-booking")?;
+    let page = env.open_app(EmulatedScreen::DESKTOP, "#lab=isolation")?;
     page.find_element_with_timeout("Is my code safe?", LOAD_TIMEOUT)?;
+    for script in ["lost-update", "read-skew", "double-booking"] {
+        page.click_on("Next script")?;
+        page.wait_until_app_state_satisfies(&format!("JSON.stringify(s.run).includes('{script}')"))?;
+        pause_playback(&page)?;
+    }
+
     page.click_on("Is my code safe?")?;
     page.click_on("18 unsafe at repeatable read. Open the first")?;
     wait_for_accessible_name_containing(&page, "Write skew", LOAD_TIMEOUT)?;

@@ -43,6 +43,9 @@ pub(super) fn show_controls_help(ui: &mut Ui, state: &State, open: &ActiveAssign
     let partition = sim::Command::Partition { groups: Vec::new(), span: None };
     let help = match open.kind() {
         _ if !open.scheme.practice.is_problem() => return,
+        ProblemKind::FindTheBug if state.lab().runs_sql() => {
+            "Edit the script, and press “Test”. A test that fails can show you its interleaving."
+        }
         ProblemKind::FindTheBug => {
             "Press “Test” to find a failing run. You then get an explanation of the failure, and hints if you want them."
         }

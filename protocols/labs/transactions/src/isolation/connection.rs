@@ -7,7 +7,7 @@ use sim::prelude::*;
 use sql::SqlError;
 use sql::observation::Reply;
 use sql::program::{Cursor, Outgoing};
-use sql::script::{ScriptError, ScriptStep};
+use sql::script::{ScriptError, ScriptStep, fill_in};
 use sql::syntax::{Name, Statement};
 
 /// The number of keepalives that a busy connection sends within the timeout.
@@ -83,12 +83,11 @@ impl Connection {
         connection
     }
 
-    /// The script's statement that this connection would send now.
+    /// The script's statement that this connection would send now, with the values that the database would get.
     pub fn upcoming(&self, me: ActorId, settings: &Settings) -> Option<Outgoing> {
-        self.cursor
-            .as_ref()
-            .filter(|_| self.outstanding.is_none())?
-            .peek(settings.workload().program(connection_of(me)))
+        let cursor = self.cursor.as_ref().filter(|_| self.outstanding.is_none())?;
+        let outgoing = cursor.peek(settings.workload().program(connection_of(me)))?;
+        Some(Outgoing { text: fill_in(&outgoing.text, cursor.variables()).into(), ..outgoing })
     }
 
     pub fn handle(&mut self, event: Event, context: &mut Context<'_>) {

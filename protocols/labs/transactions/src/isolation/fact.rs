@@ -10,6 +10,9 @@ pub struct ExchangeNumber(pub u64);
 pub enum Fact {
     #[says("{me} sends “{text}”")]
     Sends { text: Arc<str>, number: u32 },
+    #[says("{me} takes the snapshot for the whole of {client}'s transaction")]
+    #[minor]
+    TakesSnapshot { client: ActorId, number: u32 },
     #[says("{me} makes {client} wait for {holder}'s transaction")]
     #[matters]
     Waits { client: ActorId, holder: ActorId, number: u32 },
@@ -34,7 +37,7 @@ pub enum Fact {
     #[says("{me} loses its connection")]
     #[matters]
     LosesConnection,
-    #[says("{me} closes {client}'s connection, and rolls back its open transaction")]
+    #[says("{me} rolls back {client}'s transaction, because its session has ended")]
     #[matters]
     RollsBack { client: ActorId },
     #[says("{me} has no more statements in the script")]

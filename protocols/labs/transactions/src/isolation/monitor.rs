@@ -14,7 +14,8 @@ pub struct Monitor {
     /// How many of the server's exchanges the history has.
     recorded: u64,
     is_undecided: bool,
-    gravest_anomaly: Option<AnomalyKind>,
+    /// The gravest anomaly so far, with the statements that make it up.
+    gravest_anomaly: Option<(AnomalyKind, Vec<ExchangeNumber>)>,
     /// The connections that have statements left in the script.
     unfinished: Vec<ActorId>,
     invariant: InvariantState,
@@ -108,6 +109,7 @@ impl Monitor {
             && self.unfinished.is_empty()
         {
             report.violation(Invariant::ScriptInvariant, sentence.clone());
+            report.concerns(&self.gravest_anomaly.as_ref().map(|(_, statements)| statements));
         }
     }
 
@@ -121,11 +123,10 @@ impl Monitor {
         let verdict = self.history.check();
         self.is_undecided = verdict == Verdict::Undecided;
         let Verdict::Anomalies(anomalies) = verdict else { return };
-        self.gravest_anomaly = Some(anomalies[0].kind);
 
         let narrator = Narrator { history: &self.history, database: &store.database };
         let setup_length = self.settings.workload().setup.now();
-        for anomaly in &anomalies {
+        for (index, anomaly) in anomalies.iter().enumerate() {
             let moments = anomaly.evidence.iter().flat_map(|edge| self.history.moments_of(edge));
             let subjects = Vec::from_iter(
                 moments.map(|moment| ExchangeNumber(moment.saturating_sub(setup_length).into())),
@@ -133,6 +134,9 @@ impl Monitor {
             for invariant in [Invariant::against(anomaly.kind), Invariant::SerialOrder] {
                 report.violation(invariant, narrator.describe_anomaly(anomaly));
                 report.concerns(&subjects);
+            }
+            if index == 0 {
+                self.gravest_anomaly = Some((anomaly.kind, subjects));
             }
         }
     }
@@ -147,7 +151,10 @@ impl Monitor {
 
         self.invariant = match workload.broken_invariant(&store.database) {
             Ok(None) => InvariantState::True,
-            Ok(Some(step)) => InvariantState::False(describe_broken_invariant(step, self.gravest_anomaly)),
+            Ok(Some(step)) => InvariantState::False(describe_broken_invariant(
+                step,
+                self.gravest_anomaly.as_ref().map(|(kind, _)| *kind),
+            )),
             Err(error) => InvariantState::Invalid(format!("The invariant has an error at {error}.")),
         };
     }

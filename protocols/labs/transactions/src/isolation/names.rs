@@ -46,6 +46,7 @@ pub(super) const DISPLAY_NAMES: &[Name] = &[
     Name::measure("errors", "Errors"),
     // Facts
     Name::fact("sends", "Statement sent"),
+    Name::fact("takes-snapshot", "Snapshot taken"),
     Name::fact("waits", "Statement waits"),
     Name::fact("responds", "Response sent"),
     Name::fact("receives", "Result received"),

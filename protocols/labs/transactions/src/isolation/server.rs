@@ -8,7 +8,7 @@ use super::{Context, Event, Fact, Message, Timer, client_of, connection_of};
 use sim::prelude::*;
 use sql::SqlState;
 use sql::observation::{Completion, ConnectionId};
-use sql::syntax::{Action, Statement};
+use sql::syntax::{Action, IsolationLevel, Statement};
 
 /// The engine keeps every row version and the checker every response, so a run cannot have many statements.
 const MAX_STATEMENTS: u64 = 400;
@@ -89,6 +89,9 @@ impl Server {
         context.set_timer(Timer::Silence(connection), context.settings().connection_timeout);
 
         let number = request.number;
+        if matches!(request.statement, Statement::Query(_)) && self.lacks_lasting_snapshot(connection) {
+            context.report_fact(Fact::TakesSnapshot { client, number });
+        }
         self.log(Write::Execute(connection, request), context);
         if let Some(holder) = self.holder_blocking(connection) {
             context.rule("wait", || {
@@ -121,7 +124,7 @@ impl Server {
         if self.is_in_transaction(connection) {
             let client = client_of(connection);
             context.rule("close", || {
-                format!("rolls back {client}'s transaction, because its connection has ended")
+                format!("rolls back {client}'s transaction, because its session has ended")
             });
             context.report_fact(Fact::RollsBack { client });
         }
@@ -184,6 +187,15 @@ impl Server {
 
     fn is_in_transaction(&self, connection: ConnectionId) -> bool {
         self.store.database.open_transaction(connection).is_some()
+    }
+
+    /// Whether a connection is in a transaction above read committed that has yet to run a query.
+    fn lacks_lasting_snapshot(&self, connection: ConnectionId) -> bool {
+        let database = &self.store.database;
+        let open = database.open_transaction(connection).map(|id| database.transaction(id));
+        open.is_some_and(|transaction| {
+            transaction.level > IsolationLevel::ReadCommitted && transaction.snapshot.is_none()
+        })
     }
 
     fn holder_blocking(&self, connection: ConnectionId) -> Option<ActorId> {

@@ -51,7 +51,7 @@ pub fn describe_sighting(Sighting { reason, writer, .. }: Sighting, query: &Quer
     Some(match reason {
         Reason::SawUncommitted => format!("with T{writer}'s uncommitted write"),
         Reason::SkippedRecheck => format!("ignoring T{writer}'s new version"),
-        Reason::Rechecked if is_blind => format!("overwriting T{writer}'s new version"),
+        Reason::Rechecked if is_blind => format!("replacing T{writer}'s new value"),
         Reason::Rechecked => format!("using T{writer}'s new version"),
         Reason::NoLongerMatches => format!("as a row no longer matches after T{writer}'s write"),
         Reason::MissedCommittedLater => {

@@ -62,24 +62,9 @@ impl Dependency {
 /// The cheapest cycle through each anti-dependency that is on one, and the cycles without any. The cheapest of all comes first.
 /// There are `count` transactions.
 pub(super) fn cycles(count: usize, edges: &[Dependency]) -> Vec<Vec<Dependency>> {
-    let mut outgoing = vec![Vec::new(); count];
-    let mut incoming = vec![0; count];
-    for edge in edges {
-        outgoing[edge.from].push(edge);
-        incoming[edge.to] += 1;
-    }
-
-    // A topological sort removes every transaction that no cycle leads to, which is usually all of them.
-    let mut free = Vec::from_iter((0..count).filter(|node| incoming[*node] == 0));
-    while let Some(node) = free.pop() {
-        for edge in &outgoing[node] {
-            incoming[edge.to] -= 1;
-            free.extend((incoming[edge.to] == 0).then_some(edge.to));
-        }
-    }
-
+    let outgoing = outgoing_edges(count, edges);
     let mut cycles = Vec::new();
-    for start in (0..count).filter(|node| incoming[*node] > 0) {
+    for start in reached_by_cycles(&outgoing) {
         let reached_by = cheapest_paths(start, &outgoing);
         for closing in edges.iter().filter(|edge| edge.to == start && reached_by[edge.from].is_some()) {
             let backwards = std::iter::successors(Some(closing), |edge| reached_by[edge.from]);
@@ -102,6 +87,31 @@ pub(super) fn cycles(count: usize, edges: &[Dependency]) -> Vec<Vec<Dependency>>
     }
     cycles.sort_by_key(|cycle| cycle.iter().map(Dependency::cost).sum::<u64>());
     cycles
+}
+
+pub(super) fn has_cycle(count: usize, edges: &[Dependency]) -> bool {
+    reached_by_cycles(&outgoing_edges(count, edges)).next().is_some()
+}
+
+fn outgoing_edges(count: usize, edges: &[Dependency]) -> Vec<Vec<&Dependency>> {
+    let mut outgoing = vec![Vec::new(); count];
+    edges.iter().for_each(|edge| outgoing[edge.from].push(edge));
+    outgoing
+}
+
+/// The transactions that remain after a topological sort. There are usually none.
+fn reached_by_cycles(outgoing: &[Vec<&Dependency>]) -> impl Iterator<Item = TransactionIndex> + use<> {
+    let mut incoming = vec![0; outgoing.len()];
+    outgoing.iter().flatten().for_each(|edge| incoming[edge.to] += 1);
+
+    let mut free = Vec::from_iter((0..outgoing.len()).filter(|node| incoming[*node] == 0));
+    while let Some(node) = free.pop() {
+        for edge in &outgoing[node] {
+            incoming[edge.to] -= 1;
+            free.extend((incoming[edge.to] == 0).then_some(edge.to));
+        }
+    }
+    (0..incoming.len()).filter(move |node| incoming[*node] > 0)
 }
 
 /// Dijkstra's algorithm. Returns the last edge of the path from `start` to each other transaction.

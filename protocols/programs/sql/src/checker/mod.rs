@@ -238,6 +238,18 @@ impl History {
         }
     }
 
+    /// Like [`Self::check`], but faster, because it seldom needs to find the anomalies. Returns `None` if it is undecided.
+    pub fn is_serializable(&self) -> Option<bool> {
+        let inferred = dependencies::infer(self, &|transaction| transaction.commit_time().is_some());
+        if !inferred.dirty_reads.is_empty() || graph::has_cycle(self.transactions.len(), &inferred.certain) {
+            return Some(false);
+        }
+        if inferred.choices.is_empty() {
+            return Some(true);
+        }
+        self.mildest_reading(&inferred).map(|(_, anomalies)| anomalies.is_empty())
+    }
+
     pub fn prospect(&self) -> Prospect {
         let queries = self.transactions.iter().flat_map(|transaction| &transaction.queries);
         let latest_query = queries.map(|observed| observed.completed).max();

@@ -17,9 +17,10 @@ pub(super) struct Conflicts {
 }
 
 impl Conflicts {
-    pub fn forget(&mut self, id: TransactionId) {
+    /// Returns the anti-dependencies that the transaction had.
+    pub fn forget(&mut self, id: TransactionId) -> Vec<(TransactionId, TransactionId)> {
         self.scans.retain(|(reader, _)| *reader != id);
-        self.anti_dependencies.retain(|(reader, writer)| *reader != id && *writer != id);
+        self.anti_dependencies.extract_if(.., |(reader, writer)| *reader == id || *writer == id).collect()
     }
 
     /// The transactions that have missed a write of `writer`.

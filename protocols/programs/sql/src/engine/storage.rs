@@ -34,6 +34,8 @@ pub struct Transaction {
     pub has_written: bool,
     /// Whether it must fail at its next step, to keep the history serializable.
     pub is_doomed: bool,
+    /// If it was aborted at serializable, the anti-dependencies that it had, each from a reader to a writer.
+    pub conflicts: Vec<(TransactionId, TransactionId)>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -121,6 +123,7 @@ impl Storage {
             snapshot: None,
             has_written: false,
             is_doomed: false,
+            conflicts: Vec::new(),
         });
         TransactionId(self.transactions.len() as u32 - 1)
     }
@@ -175,6 +178,7 @@ impl Storage {
     /// Nothing needs to be undone, because no snapshot sees an aborted transaction.
     pub fn abort(&mut self, id: TransactionId) {
         self.transaction_mut(id).status = TransactionStatus::Aborted;
-        self.conflicts.forget(id);
+        let conflicts = self.conflicts.forget(id);
+        self.transaction_mut(id).conflicts.extend(conflicts);
     }
 }

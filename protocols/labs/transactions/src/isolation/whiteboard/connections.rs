@@ -25,6 +25,7 @@ struct Entry {
     reason: Arc<str>,
     /// Whether it shows the end of a wait.
     is_resumed: bool,
+    takes_snapshot: bool,
 }
 
 enum Outcome {
@@ -87,12 +88,16 @@ fn read_entries(past: &TraceSoFar<'_>) -> Vec<Entry> {
             response: None,
             reason: Arc::default(),
             is_resumed: false,
+            takes_snapshot: false,
         };
         let remark =
             |client, text: &str, remark: &str| new(client, None, text, Outcome::Remark(remark.to_owned()));
 
         match fact {
             Fact::Sends { text, number } => entries.push(new(actor, Some(*number), text, Outcome::Pending)),
+            Fact::TakesSnapshot { client, number } => {
+                find(&mut entries, *client, *number).into_iter().for_each(|entry| entry.takes_snapshot = true)
+            }
             Fact::Waits { client, holder, number } => {
                 set_outcome(&mut entries, *client, *number, Outcome::Waits(*holder))
             }
@@ -154,16 +159,19 @@ impl Entry {
                 (format!("{result}{}", self.reason), ItemStyle::SeriesColour(colour))
             }
             (Outcome::Error(error), _) => (error.clone(), ItemStyle::HollowSeriesColour(colour)),
-            (Outcome::Unknown, Some(response)) => {
-                (format!("no response, although the database sent “{response}”"), ItemStyle::Down)
-            }
-            (Outcome::Unknown, None) => ("no response".to_owned(), ItemStyle::Down),
-            (Outcome::Remark(remark), _) => (remark.clone(), ItemStyle::Down),
+            (Outcome::Unknown, Some(response)) => (
+                format!("no response, although the database sent “{response}”"),
+                ItemStyle::HollowSeriesColour(colour),
+            ),
+            (Outcome::Unknown, None) => ("no response".to_owned(), ItemStyle::HollowSeriesColour(colour)),
+            (Outcome::Remark(remark), _) => (remark.clone(), ItemStyle::Outlined),
         };
 
-        let verb = self.text.split(' ').next().unwrap_or_default();
-        let text = if self.is_resumed { format!("{verb} resumes") } else { self.text.to_string() };
-        let item = DiagramItem::new(&format!("{text}\n{outcome}"), style)
+        let before = if self.is_resumed { "after the wait: " } else { "" };
+        let after = if self.takes_snapshot { " (snapshot taken here)" } else { "" };
+        let outcome = format!("{before}{outcome}{after}");
+
+        let item = DiagramItem::new(&format!("{}\n{outcome}", self.text), style)
             .for_event(self.event)
             .selecting(self.client);
         let words = self.number.map(|number| format!("s{number} t{connection}s{number}")).unwrap_or_default();
@@ -208,7 +216,8 @@ fn prompts(
     } else if let Some(cursor) = connection.cursor.as_ref().filter(|_| !settings.load) {
         let later = cursor.later_steps(settings.workload().program(number)).iter().take(MAX_LINES_AHEAD - 1);
         prompts.extend(later.map(|step| {
-            DiagramItem::new(&step.text, ItemStyle::Faint).with_words(&format!("T{number} later"))
+            DiagramItem::new(&format!("{}\nlater", step.text), ItemStyle::Pending)
+                .with_words(&format!("T{number}"))
         }));
     }
     prompts
@@ -253,7 +262,7 @@ fn invariant_entry(settings: &Settings, store: &Store) -> Option<DiagramItem> {
     let (text, style) = match workload.broken_invariant(&store.database) {
         Ok(None) => (format!("{}\nthe invariant is true", last.text), ItemStyle::Plain),
         Ok(Some(broken)) => (format!("{}\nthe invariant is false", broken.text), ItemStyle::Violation),
-        Err(error) => (format!("error in line {}\n{}", error.line, error.error.message), ItemStyle::Down),
+        Err(error) => (format!("error in line {}\n{}", error.line, error.error.message), ItemStyle::Outlined),
     };
     Some(DiagramItem::new(&text, style))
 }

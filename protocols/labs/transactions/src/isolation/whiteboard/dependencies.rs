@@ -34,7 +34,7 @@ pub(super) fn draw(narrator: &Narrator<'_>) -> Panel {
     // One arrow stands for all the dependencies between two transactions, and the cycle has the first pick.
     for edge in cycle.iter().chain(&edges) {
         let Some((from, to)) = card_of(edge.from).zip(card_of(edge.to)) else { continue };
-        if graph.edges.iter().any(|drawn| (drawn.from_card, drawn.to_card) == (from, to)) {
+        if has_arrow(&graph, from, to) {
             continue;
         }
 
@@ -46,6 +46,8 @@ pub(super) fn draw(narrator: &Narrator<'_>) -> Panel {
         graph.add_edge(from, to, arrow(narrator, edge, style));
     }
 
+    add_suspected_conflicts(&mut graph, narrator, &transactions);
+
     let mut panel = Panel::new("Dependencies", Diagram::Graph(graph)).with_id(ID);
     if !is_closed {
         panel.add_note(
@@ -53,10 +55,7 @@ pub(super) fn draw(narrator: &Narrator<'_>) -> Panel {
             ItemStyle::Plain,
         );
     }
-    panel.add_note(
-        "An arrow leads to the transaction that must come later in any serial order.",
-        ItemStyle::Faint,
-    );
+    panel.add_note("An arrow leads to the transaction that would have to run later.", ItemStyle::Faint);
     if total > transactions.len() {
         panel.add_note(
             &format!("Not shown: {}.", pluralize((total - transactions.len()) as u64, "earlier transaction")),
@@ -64,6 +63,43 @@ pub(super) fn draw(narrator: &Narrator<'_>) -> Panel {
         );
     }
     panel
+}
+
+/// The database can abort a transaction for conflicts that are not dependencies, because it tracks reads by table.
+fn add_suspected_conflicts(
+    graph: &mut Graph,
+    narrator: &Narrator<'_>,
+    transactions: &[(TransactionIndex, Standing)],
+) {
+    let Narrator { history, database } = narrator;
+    let card_of = |id| {
+        let connection = database.transaction(id).connection;
+        transactions.iter().rposition(|(index, _)| history.connection_of(*index) == connection)
+    };
+
+    let refused = transactions.iter().filter(|(_, standing)| *standing == Standing::Refused);
+    let latest = refused.filter_map(|(index, _)| database.latest_transaction(history.connection_of(*index)));
+    for (reader, writer) in latest.flat_map(|id| &database.transaction(id).conflicts) {
+        let Some((from, to)) = card_of(*reader).zip(card_of(*writer)) else { continue };
+        if from != to && !has_arrow(graph, from, to) {
+            let [reader, writer] = [from, to].map(|card| narrator.name(transactions[card].0));
+            let label = DiagramItem::new(
+                &format!("{reader} scanned a table that {writer} wrote"),
+                ItemStyle::Pending,
+            );
+            graph.add_edge(
+                from,
+                to,
+                label
+                    .tooltip("The database treats this as a dependency, whichever rows were written")
+                    .with_words("arrow"),
+            );
+        }
+    }
+}
+
+fn has_arrow(graph: &Graph, from: usize, to: usize) -> bool {
+    graph.edges.iter().any(|drawn| (drawn.from_card, drawn.to_card) == (from, to))
 }
 
 fn card(narrator: &Narrator<'_>, index: TransactionIndex, standing: Standing) -> GraphCard {

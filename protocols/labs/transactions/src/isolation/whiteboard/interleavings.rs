@@ -44,10 +44,10 @@ pub(super) fn draw(settings: &Settings) -> Panel {
     }
     if !grid.rows.is_empty() {
         let meaning = match settings.workload().invariants.is_empty() {
-            true => "The script has no invariant, so “unsafe” means not serializable.",
+            true => "“Unsafe” means that no serial order gives the same results.",
             false => "“Unsafe” means that the invariant is false in the end.",
         };
-        notes.push(format!("{meaning} Click a number to see one of those interleavings."));
+        notes.push(format!("{meaning} BEGIN does not count as a step. Click a number to see an example."));
     }
 
     let panel = Panel::new("Is my code safe?", Diagram::Grid(grid)).with_id(ID);

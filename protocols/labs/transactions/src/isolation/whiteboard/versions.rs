@@ -96,7 +96,6 @@ impl Row<'_> {
             let names = join_with(readers.iter().map(|connection| format!("T{connection}")), ", ");
             let verb = match readers[..] {
                 [] => return None,
-                _ if readers.iter().any(|connection| !has_snapshot(database, **connection)) => "would see",
                 [_] => "sees",
                 _ => "see",
             };
@@ -158,21 +157,13 @@ impl Row<'_> {
     }
 }
 
-/// Whether a connection holds a snapshot. At read committed, it has none between its statements.
-fn has_snapshot(database: &Database, connection: ConnectionId) -> bool {
-    let keeps_it = |id| database.transaction(id).level != IsolationLevel::ReadCommitted;
-    database.blocker(connection).is_some() || database.open_transaction(connection).is_some_and(keeps_it)
-}
-
-/// Whether a connection's open transaction sees `version`, or would in its next query. One that has run no query sees nothing yet.
+/// Whether `version` is in a snapshot that a connection holds. At read committed, it holds none between its statements.
 fn sees(database: &Database, connection: ConnectionId, version: &Version) -> bool {
-    let has_queried = |id: &TransactionId| database.transaction(*id).snapshot.is_some();
-    let Some(id) = database.open_transaction(connection).filter(has_queried) else { return false };
-
-    if has_snapshot(database, connection) {
-        return database.is_visible(id, version);
-    }
-    version.deleter != Some(id) && (version.creator == id || database.is_current(version))
+    let Some(id) = database.open_transaction(connection) else { return false };
+    let transaction = database.transaction(id);
+    let keeps_snapshot =
+        transaction.level > IsolationLevel::ReadCommitted || database.blocker(connection).is_some();
+    keeps_snapshot && transaction.snapshot.is_some() && database.is_visible(id, version)
 }
 
 fn written_by(text: &str, writer: TransactionId, database: &Database) -> DiagramItem {
