@@ -44,10 +44,10 @@ pub(super) fn draw(settings: &Settings) -> Panel {
     }
     if !grid.rows.is_empty() {
         let meaning = match settings.workload().invariants.is_empty() {
-            true => "“Unsafe” means that no serial order gives the same results.",
+            true => "“Unsafe” means that running them one at a time cannot give these results.",
             false => "“Unsafe” means that the invariant is false in the end.",
         };
-        notes.push(format!("{meaning} BEGIN does not count as a step. Click a number to see an example."));
+        notes.push(format!("{meaning} BEGIN is not counted. Click a number to see an example."));
     }
 
     let panel = Panel::new("Is my code safe?", Diagram::Grid(grid)).with_id(ID);
