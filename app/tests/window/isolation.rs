@@ -69,6 +69,19 @@ fn a_new_script_gets_its_answer_and_an_unsafe_interleaving_opens() {
 }
 
 #[test]
+fn the_answer_replaces_the_panel_of_guarantees() {
+    let mut window = open(LAPTOP);
+    act(&mut window, Action::Edit(RunEdit::Code(UNSAFE_SCRIPT.to_owned())));
+    act(&mut window, Action::ShowTab(SidePanelTab::CodeEditor));
+    act(&mut window, Action::ShowTab(SidePanelTab::Verdict));
+    assert!(window.query_by_label("Break it for me").is_some());
+
+    press(&mut window, "Is my code safe?");
+    assert!(window.query_by_label("Break it for me").is_none());
+    press(&mut window, "12 unsafe at read committed. Open the first");
+}
+
+#[test]
 fn a_dropped_script_opens_its_lab_and_a_program_leaves_it() {
     let mut state = lab();
     state.open_files(&[("seats.sql".to_owned(), UNSAFE_SCRIPT.into())]);

@@ -276,6 +276,8 @@ impl ProgramPanel {
                 actions
                     .extend(buffer.is_modified().then(|| Action::Edit(RunEdit::Code(buffer.text.clone()))));
                 if checks_interleavings(state) {
+                    // Any other side panel would cover the answer.
+                    actions.push(Action::ShowTab(SidePanelTab::CodeEditor));
                     actions.push(Action::ShowView(ExtraPictureId(INTERLEAVINGS_PANEL).to_view_id()));
                     return actions.push(Action::ShowTab(SidePanelTab::LabSpecificViews));
                 }
@@ -575,7 +577,11 @@ pub(super) fn earlier_draft_label(state: &State, draft: &str) -> String {
 
 fn editor_hint_text(state: &State, shows_running_program: bool) -> String {
     if state.lab().runs_sql() {
-        return "End a line with “-- T1” or “-- T2” to choose its connection.".to_owned();
+        let hint = match shows_running_program {
+            true => "End a line with “-- T1” or “-- T2” to choose its connection.",
+            false => "The picture is still about the previous script. Either button applies your changes.",
+        };
+        return hint.to_owned();
     }
     if !shows_running_program {
         return "The nodes are still running the previous version. “Test” and “Run it” both apply your changes."

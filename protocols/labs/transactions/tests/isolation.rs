@@ -218,6 +218,22 @@ fn an_abort_without_a_cycle_shows_what_the_database_suspected() {
 }
 
 #[test]
+fn a_script_that_needs_no_concurrency_to_fail_is_told_so() {
+    let fails_in_turn = |check: &str| {
+        let script = format!(
+            "create table t (a int);
+            begin; select count(*) into :n from t; {check} insert into t values (1); commit; -- T1
+            begin; select count(*) into :n from t; stop if :n > 0; insert into t values (2); commit; -- T2
+            select count(*) = 1 from t; -- invariant"
+        );
+        labels(&play_script(&script, &[]), "interleavings")
+            .iter()
+            .any(|line| line.contains("no level can help"))
+    };
+    assert!(fails_in_turn("") && !fails_in_turn("stop if :n > 0;"));
+}
+
+#[test]
 fn an_invariant_that_was_not_checked_is_in_doubt() {
     let is_in_doubt = |run: FinishedRun| {
         run.simulation

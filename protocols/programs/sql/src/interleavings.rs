@@ -28,6 +28,8 @@ pub struct Interleaving {
     /// Whether a statement failed for a reason other than a deadlock.
     pub has_abort: bool,
     pub has_deadlock: bool,
+    /// Whether a connection took a step while another was part of the way through its program.
+    pub has_overlap: bool,
     /// A bit for each connection that had to wait, or got an error.
     disturbed: u8,
 }
@@ -63,6 +65,7 @@ struct Position<'a> {
     cursors: Vec<Cursor>,
     /// It is recorded only if there is no invariant.
     history: Option<History>,
+    latest_to_step: Option<ConnectionId>,
     so_far: Interleaving,
 }
 
@@ -133,6 +136,7 @@ impl<'a> Position<'a> {
                 .map(|connection| Cursor::start(workload.program(connection)))
                 .collect::<Result<_, _>>()?,
             history: workload.invariants.is_empty().then(|| workload.setup.clone()),
+            latest_to_step: None,
             so_far: Interleaving::default(),
         };
         position.send_formalities().map(|()| position)
@@ -159,6 +163,10 @@ impl<'a> Position<'a> {
     }
 
     fn take_step(&mut self, connection: ConnectionId) -> Result<(), ScriptError> {
+        if let Some(other) = self.latest_to_step.replace(connection).filter(|latest| *latest != connection) {
+            self.so_far.has_overlap |= !self.cursor(other).is_at_end(self.workload.program(other));
+        }
+
         self.send(connection)?;
         self.send_formalities()
     }

@@ -65,6 +65,7 @@ fn what_is_not_supported_is_refused_by_name() {
         ("select * from a, b", "joins are not supported"),
         ("select * from a order by x", "ORDER is not supported"),
         ("select * from a where x in (select y from b)", "subqueries are not supported"),
+        ("select * from a where not exists (select y from b)", "subqueries are not supported"),
         ("select max(x) from a", "the function “max” is not supported"),
         ("select * from a for share", "SHARE is not supported"),
         ("insert into a values (1) on conflict do nothing", "ON is not supported"),

@@ -240,8 +240,10 @@ impl Conclusion<'_> {
             ..=MAX_COMMANDS_LISTED => parts.extend(requests.iter().map(typed)),
             count => parts.push(format!("{count} requests")),
         }
-        // A scripted failure always depends on its timing.
-        let notable = settings.iter().filter(|set| !TIMING_SETTINGS.iter().any(|id| set.starts_with(id)));
+        // A scripted failure always depends on its timing, and on the order of its statements.
+        let is_timing =
+            |set: &str| TIMING_SETTINGS.iter().chain(&["interleaving"]).any(|id| set.starts_with(id));
+        let notable = settings.iter().filter(|set| !is_timing(set));
         parts.extend(notable.map(|set| format!("`{set}`")));
         let has_moves = sim::command::moves::with_mode(&run.commands)
             .any(|(timed, is_move)| is_move && timed.at.at <= self.minimal.harm.at);

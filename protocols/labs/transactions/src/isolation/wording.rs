@@ -134,7 +134,7 @@ impl Narrator<'_> {
     /// Like [`Self::describe`], but it names the row only by its key, and only if the dependency is not on a predicate.
     pub fn describe_briefly(&self, edge: &Dependency) -> String {
         match self.key_of(edge).filter(|_| !edge.is_predicate()) {
-            Some(key) => format!("{} to {key}", self.label(edge)),
+            Some(key) => format!("{} to row {key}", self.label(edge)),
             None => self.label(edge),
         }
     }

@@ -121,6 +121,11 @@ fn unsupported(what: &str) -> SqlError {
     SqlState::FeatureNotSupported.error(format!("{what} not supported. {SUPPORTED}"))
 }
 
+fn unsupported_subquery() -> SqlError {
+    let advice = "In a script, keep a result with “select count(*) into :n from …”, and then use :n";
+    SqlState::FeatureNotSupported.error(format!("subqueries are not supported. {advice}"))
+}
+
 impl Parser<'_> {
     fn peek(&self) -> Option<&TokenKind> {
         self.tokens.first().map(|token| &token.kind)
@@ -446,7 +451,7 @@ impl Parser<'_> {
             Some(TokenKind::Variable(_)) => return self.variable().map(Expression::Variable),
             _ if self.is_next("null") => Value::Null,
             _ if self.is_next("true") || self.is_next("false") => Value::Boolean(self.is_next("true")),
-            _ if self.is_next("select") => return Err(unsupported("subqueries are")),
+            _ if self.is_next("select") || self.is_next("exists") => return Err(unsupported_subquery()),
             Some(TokenKind::Word(_) | TokenKind::QuotedName(_)) => return self.column_or_call(),
             _ => return Err(self.unexpected("a value or a column")),
         };

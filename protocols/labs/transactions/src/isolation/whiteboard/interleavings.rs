@@ -28,17 +28,24 @@ pub(super) fn draw(settings: &Settings) -> Panel {
                 notes.extend(remark(level, tally));
             }
             Err(error) => {
-                notes.push(format!(
-                    "Nothing was checked at {}. Line {}: {}.",
-                    level.in_sql(),
-                    error.line,
-                    error.error.message
-                ));
+                let stopped = match grid.rows.is_empty() {
+                    true => "Nothing was checked".to_owned(),
+                    false => format!("The check stopped at {}", level.in_sql()),
+                };
+                notes.push(format!("{stopped}. Line {}: {}.", error.line, error.error.message));
                 break;
             }
         }
     }
 
+    let is_broken_in_turn =
+        |tally: &Tally| tally.numbers(|one| one.is_broken && !one.has_overlap).next().is_some();
+    if settings.tally(Level::ReadCommitted).is_ok_and(is_broken_in_turn) {
+        notes.push(
+            "It is unsafe even if one connection finishes before the next starts, so no level can help."
+                .to_owned(),
+        );
+    }
     if settings.workload().chosen_levels().next().is_some() {
         notes.push("A transaction that chooses its own level keeps it in every row.".to_owned());
     }
@@ -47,7 +54,9 @@ pub(super) fn draw(settings: &Settings) -> Panel {
             true => "“Unsafe” means that running them one at a time cannot give these results.",
             false => "“Unsafe” means that the invariant is false in the end.",
         };
-        notes.push(format!("{meaning} BEGIN is not counted. Click a number to see an example."));
+        notes.push(format!(
+            "{meaning} An abort is an error that the application gets. Click a number to see an example."
+        ));
     }
 
     let panel = Panel::new("Is my code safe?", Diagram::Grid(grid)).with_id(ID);
