@@ -1,6 +1,7 @@
 //! The core checks of a lab: sweeps under random faults, planted bugs, the monitor, determinism and extreme settings.
 
 use run::Run;
+use run::report::RunExecution;
 use run::search::randomize::randomized_run;
 use run::search::sweep::{self, SeedResult, SweepSummary};
 use sim::command::chaos::ChaosLevel;
@@ -20,6 +21,7 @@ const DEEP_SWEEP_SEED_COUNT: u64 = 300;
 const QUICK_SWEEP_SEED_COUNT: u64 = 3;
 /// The simulated duration of each run in the tests that try many random seeds.
 const SWEEP_RUN_DURATION: Time = Time::millis(30_000);
+const DEEP_LONG_RUN_DURATION: Time = Time::millis(3_600_000);
 
 /// The number of seeds that a sweep runs: the `SEEDS` environment variable if it is set, or else the default for quick or deep
 /// tests.
@@ -31,20 +33,20 @@ fn sweep_seed_count() -> u64 {
 }
 
 /// Simulates many seeds, asserts that every guarantee was decided and held, and returns a summary. It runs at least `min_seeds`
-/// seeds, then continues until `is_enough` returns true or `max_seeds` is reached. `run_for_seed` derives each seed's run from
-/// `run`.
+/// seeds, then continues until `is_enough` returns true or `max_seeds` is reached. `execute` derives each seed's run from `run`,
+/// and executes it.
 fn assert_sweep_has_no_violations(
     run: &Run,
     min_seeds: u64,
     max_seeds: u64,
-    run_for_seed: impl Fn(&Run, u64) -> Run + Sync,
+    execute: impl Fn(&Run, u64) -> SeedResult + Sync,
     is_enough: impl Fn(&SweepSummary) -> bool,
 ) -> SweepSummary {
     let mut summary = SweepSummary::new(run);
     let mut problems = Vec::new();
     run_seeds_in_parallel(
         max_seeds.max(min_seeds),
-        |seed| sweep::execute_run_for_sweep(&run_for_seed(run, seed)),
+        |seed| execute(run, seed),
         |result| {
             summary.add_result(&result);
             problems.extend(result.violations.iter().map(|v| format!("{}\n  {}", v.sentence, v.replay)));
@@ -74,7 +76,7 @@ pub fn assert_guarantees_hold(lab: &'static dyn Lab) {
         &high_chaos_run(lab),
         seeds,
         select_by_test_depth(seeds, MAX_SEEDS_TO_SEARCH),
-        Run::with_seed,
+        sweep::execute_with_seed,
         is_enough,
     );
     assert!(is_enough(&summary), "never reached: {:?}", summary.unreached_coverage_goals());
@@ -86,9 +88,31 @@ pub fn assert_random_settings_safe(lab: &'static dyn Lab) {
         &high_chaos_run(lab),
         sweep_seed_count(),
         sweep_seed_count(),
-        randomized_run,
+        execute_with_random_settings,
         |_| true,
     );
+}
+
+/// Some settings make finite work, such as a script, outlast the run. Its verdict must then come in a longer run.
+fn execute_with_random_settings(run: &Run, seed: u64) -> SeedResult {
+    let mut run = randomized_run(run, seed);
+    let result = sweep::execute_run_for_sweep(&run);
+    if !result.violations.is_empty() || result.undecided.is_empty() || !ends_before_its_verdict(&run) {
+        return result;
+    }
+
+    run.end = DEEP_LONG_RUN_DURATION;
+    sweep::execute_run_for_sweep(&run)
+}
+
+fn ends_before_its_verdict(run: &Run) -> bool {
+    let mut execution = RunExecution::new(run);
+    while !execution.poll_run_ended(u64::MAX) {}
+    execution
+        .guarantee_statuses()
+        .into_iter()
+        .filter_map(|status| status.doubt)
+        .any(|doubt| doubt.is_premature)
 }
 
 /// Asserts that no guarantee is violated in a long run. Such a run exposes problems with unbounded growth, expiry and clock
@@ -98,9 +122,9 @@ pub fn assert_random_settings_safe(lab: &'static dyn Lab) {
 /// environment variable is above 300.
 pub fn assert_long_run_safe(lab: &'static dyn Lab) {
     let mut run = high_chaos_run(lab);
-    run.end = Time::millis(select_by_test_depth(60_000, 3_600_000));
+    run.end = select_by_test_depth(Time::millis(60_000), DEEP_LONG_RUN_DURATION);
     let seeds = if sweep_seed_count() > DEEP_SWEEP_SEED_COUNT { 200 } else { 1 };
-    assert_sweep_has_no_violations(&run, seeds, seeds, Run::with_seed, |_| true);
+    assert_sweep_has_no_violations(&run, seeds, seeds, sweep::execute_with_seed, |_| true);
 }
 
 // --- potholes ---
