@@ -20,8 +20,8 @@ const PREFERRED_WIDTH: f32 = 520.0;
 const MIN_ROOMY_WIDTH: f32 = 420.0;
 const STAGGER: f32 = 12.0;
 const MAX_WIDTH: f32 = 760.0;
-/// An entry has its row to itself, so it may be this many columns wide. It then stops short of the next lane.
-const MAX_ENTRY_COLUMNS: f32 = 1.4;
+/// An entry may be wider than its column, up to this share of the transcript's width.
+const MAX_ENTRY_SHARE: f32 = 0.7;
 
 /// An item's box, and the pieces of its label. Their positions are relative to the box.
 struct Block<'a> {
@@ -100,8 +100,9 @@ fn lay_out<'a>(pen: &mut DiagramPainter<'_, '_>, transcript: &'a Transcript, wid
     let mut lanes_bottom = y;
     for (column, item) in &transcript.entries {
         let block = match column {
-            Some(column) => wrap(pen, item, (column_width * MAX_ENTRY_COLUMNS).min(width))
-                .centred(centre_of(*column), width),
+            Some(column) => {
+                wrap(pen, item, column_width.max(width * MAX_ENTRY_SHARE)).centred(centre_of(*column), width)
+            }
             None => wrap(pen, item, width).centred(width / 2.0, width),
         };
 
