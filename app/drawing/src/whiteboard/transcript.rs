@@ -1,5 +1,6 @@
 //! Draws a [`Transcript`]: a lane for each column, with the entries on their lanes, one below the other.
 
+use actions::within::Within;
 use eframe::egui::{Align2, Rect, Shape, Vec2, pos2, vec2};
 use sim::whiteboard::{DiagramItem, ItemStyle, Transcript};
 
@@ -142,7 +143,7 @@ pub(super) fn size_hint(
     transcript: &Transcript,
     width: f32,
 ) -> DiagramSizeHint {
-    let height = lay_out(pen, transcript, width.min(MAX_WIDTH).max(MIN_WIDTH)).height;
+    let height = lay_out(pen, transcript, width.within(MIN_WIDTH, MAX_WIDTH)).height;
     DiagramSizeHint { min_size: vec2(MIN_WIDTH, height), preferred_width: PREFERRED_WIDTH }
 }
 

@@ -24,7 +24,7 @@ pub struct Workload {
 }
 
 impl Workload {
-    /// Reads a [script](script), and runs the statements that set the tables up.
+    /// Reads a [script], and runs the statements that set the tables up.
     pub fn parse(text: &str) -> Result<Self, ScriptError> {
         let mut workload = Self::default();
         for step in script::parse(text)? {

@@ -4,6 +4,7 @@ use super::Fact;
 use sql::checker::AnomalyKind;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, sim::Invariants)]
+#[expect(clippy::enum_variant_names, reason = "a variant's name is its ID in lessons and links")]
 pub enum Invariant {
     /// No transaction reads or overwrites a write that is not committed (Adya's G0 and G1).
     #[always]
