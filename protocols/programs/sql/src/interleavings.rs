@@ -63,7 +63,7 @@ struct Position<'a> {
     database: Database,
     /// Those of T1, T2 and so on.
     cursors: Vec<Cursor>,
-    /// It is recorded only if there is no invariant.
+    /// The history for the checker, which is needed only if the script has no invariant.
     history: Option<History>,
     latest_to_step: Option<ConnectionId>,
     so_far: Interleaving,

@@ -62,7 +62,7 @@ struct ObservedQuery {
 #[derive(Clone, Debug, PartialEq)]
 pub enum Verdict {
     Serializable,
-    /// One of each kind, with the gravest first.
+    /// At most one anomaly of each kind, with the most severe first.
     Anomalies(Vec<Anomaly>),
     /// There are too many ways to explain the rows that queries did not match.
     Undecided,

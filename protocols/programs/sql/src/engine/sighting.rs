@@ -23,7 +23,7 @@ pub enum Reason {
     SkippedRecheck,
     /// It waited for the row, and then used the new version.
     Rechecked,
-    /// It waited for the row, which had then been deleted or no longer matched.
+    /// The statement waited for a row, and then found that the row was deleted or no longer matched.
     NoLongerMatches,
     MissedCommittedLater,
     MissedUncommitted,
@@ -32,7 +32,7 @@ pub enum Reason {
 }
 
 impl Database {
-    /// The most telling thing that a successful query saw or missed, apart from the tables' initial rows.
+    /// The write that best explains a successful query's result, whether the query saw it or missed it. Initial rows do not count.
     pub fn sighting(&self, query: &Query, completion: &Completion) -> Option<Sighting> {
         let reader = self.latest_transaction(completion.connection)?;
         let table_index = self.storage.find_table(&query.table).ok()?;

@@ -9,7 +9,7 @@ use std::ops::Range;
 pub enum Language {
     Rhai,
     Python,
-    /// A script for the clients of a database.
+    /// An SQL script, whose statements the clients send to a database.
     Sql,
 }
 

@@ -1,4 +1,4 @@
-//! Which transaction must come before which in a serial order, including what would follow if the open ones committed.
+//! Draws the dependency graph of the transactions, including the edges that the open ones would add by committing.
 
 use super::colour_of;
 use crate::isolation::wording::Narrator;
